@@ -46,6 +46,9 @@ internal sealed record ComposeFile
     /// <summary>Those that the files raise by themselves, before any other stage of the deploy.</summary>
     public IReadOnlyList<FileQuestion> Questions { get; init; } = [];
 
+    /// <summary>The warnings of a deploy's reading, also those that were known and not printed.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+
     /// <summary>The stack's record of <see cref="StackInputs.Supplied"/>.</summary>
     public IReadOnlyList<string> FormerlySupplied { get; init; } = [];
 
@@ -117,8 +120,8 @@ internal sealed record ComposeService
     public string? ContainerName { get; init; }
     public ComposeNode? MacAddress { get; init; }
 
-    /// <summary>The deploy ignores <c>mac_address</c> and all joins but <c>network_mode: service:</c>, as Swarm does.</summary>
-    public bool FollowsSwarm { get; init; }
+    /// <summary>A reading without a deploy chooses no dialect, and leaves no key out.</summary>
+    public Dialect Dialect => Dialect.FromLabels(ServiceLabels) ?? Dialect.Compose;
     public IReadOnlyList<ComposePreStart> PreStart { get; init; } = [];
     public IReadOnlyList<ComposeReference> Secrets { get; init; } = [];
     public IReadOnlyList<ComposeReference> Configs { get; init; } = [];

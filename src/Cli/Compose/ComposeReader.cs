@@ -39,7 +39,7 @@ internal static class ComposeReader
         if (!project.IsSupplied || inputs.Deployed is not { } stack)
             return named;
         var unnamed = Read(inputs, project: null);
-        if ((named.File ?? unnamed.File)?.Dialect?.Value == Dialect.Swarm)
+        if ((named.File ?? unnamed.File)?.Dialect is { Value.HasComposeNames: false })
             return unnamed;
         if (unnamed.File is null)
             return named;

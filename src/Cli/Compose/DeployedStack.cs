@@ -3,7 +3,7 @@ using Orchestrator.Shared.Model.Compose;
 
 namespace Orchestrator.Cli.Compose;
 
-/// <summary>The stack that a deploy changes, as the cluster has it. Its services keep their <see cref="ComposeRules"/>.</summary>
+/// <summary>The stack that a deploy changes, as the cluster has it.</summary>
 /// <param name="Services">Empty for a new stack.</param>
 internal sealed record DeployedStack(string Name, IReadOnlyList<ServiceSpec> Services)
 {

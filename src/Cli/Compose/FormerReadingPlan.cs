@@ -1,15 +1,17 @@
 using Orchestrator.Cli.Compose.Conversion;
+using Orchestrator.Cli.Compose.Questions;
 using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.Model.Compose;
+using Orchestrator.Shared.Model.Failures;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Cli.Compose;
 
 /// <summary>
-/// Refuses a deploy in which unchanged files would give a running service another volume or password, or run a seed again. That can happen
+/// Asks before unchanged files give a running service another volume or password, or run a seed again. That can happen
 /// to a service from Docker or from before release 0.14.0, whose files were read by fewer rules. The manager cannot judge it: it knows
 /// neither the reason, nor the data of a volume that it does not own.
 /// </summary>
@@ -20,10 +22,11 @@ internal static class FormerReadingPlan
 
     /// <param name="inputs">Those from which the file was read.</param>
     /// <param name="named">The inputs before the files that the command has not named were added.</param>
-    internal static List<Problem> Check(ComposeFile file, ComposeInputs inputs, ComposeInputs named, DeployedStack stack, StackEnv stored)
+    internal static List<FileQuestion> Ask(
+        ComposeFile file, ComposeInputs inputs, ComposeInputs named, DeployedStack stack, StackEnv stored)
     {
         var early = stack.Services.Where(IsEarly).ToList();
-        if (early.Count == 0 || file.Dialect is { IsStated: true })
+        if (early.Count == 0)
             return [];
 
         // These readings must not count as uses of variables.
@@ -36,8 +39,8 @@ internal static class FormerReadingPlan
         if (early.SelectMany(service => ListChanges(service, former, spec)).ToList() is not [_, ..] changes)
             return [];
         var causes = rules.Where(rule => Read(rule.Remove(inputs)) is not { } other || ModelJson.Digest(other) != ModelJson.Digest(spec));
-        var consent = $"To accept these changes, add \"x-orch: {{dialect: {(file.Dialect?.Value ?? Dialect.Compose).Name}}}\" to the file";
-        return [.. changes.Concat(causes.Select(rule => rule.Advice)).Append(consent).Select(line => new Problem("", line))];
+        var text = string.Join(". ", causes.Select(rule => rule.Advice).Prepend(string.Join("; ", changes)));
+        return [new(Question.About(QuestionCodes.MeaningChanged, stack.Name, text))];
 
         StackSpec? Read(ComposeInputs read) =>
             ComposeReader.Read(read).File is { } other ? StackConversion.Convert(other, stack.Name, prune: false) : null;
@@ -98,11 +101,26 @@ internal static class FormerReadingPlan
         var replaced = former.Secrets.ExceptBy(spec.Secrets.Select(ModelJson.Digest), ModelJson.Digest).Select(secret => secret.Name);
         foreach (var secret in replaced.Intersect(running.Secrets.Select(use => use.SecretName)))
             yield return $"service {deployed.Name} would get another secret {secret}";
-        var isScript = deployed.Mode.IsJob || ComposeRules.Has(deployed.Labels, ComposeRules.OneShot);
-        if (isScript && old.Env.ToHashSet().SetEquals(running.Env) && ModelJson.Digest(before) != ModelJson.Digest(after))
+        var isScript = Completion.MayEnd(deployed) || ComposeRules.Has(deployed.Labels, ComposeRules.OneShot);
+        var gainsKeys = !DescribeKeys(deployed.TaskTemplate).IsSupersetOf(DescribeKeys(after));
+        var isReadAnew = gainsKeys || ModelJson.Digest(before) != ModelJson.Digest(after);
+        if (isScript && old.Env.ToHashSet().SetEquals(running.Env) && isReadAnew)
             yield return $"service {deployed.Name} would run again, also if it has completed";
 
         TaskSpec? Find(StackSpec stack) => stack.Services.FirstOrDefault(service => service.Name == deployed.Name)?.TaskTemplate;
+    }
+
+    /// <summary>The settings that come from keys which Docker ignores, and from the modes of files.</summary>
+    private static HashSet<string?> DescribeKeys(TaskSpec task)
+    {
+        var container = task.ContainerSpec ?? new();
+        var files = container.Secrets.Select(use => use.File).Concat(container.Configs.Select(use => use.File));
+        return
+        [
+            .. task.Networks.SelectMany(network => network.Aliases), .. container.Command, .. ComposeRules.ListLinks(container),
+            container.Labels.GetValueOrDefault(ComposeRules.DomainLabel), container.Orch?.NetworkOf,
+            .. files.Select(one => FormattableString.Invariant($"{one?.Name} {one?.Mode}")),
+        ];
     }
 
     private static IEnumerable<string> ListMounts(ContainerSpec container) =>

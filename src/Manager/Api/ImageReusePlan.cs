@@ -10,15 +10,13 @@ namespace Orchestrator.Manager.Api;
 /// </summary>
 internal static class ImageReusePlan
 {
-    /// <param name="warnings">Receives a sentence that names the services whose new builds are not used.</param>
-    internal static StackSpec Plan(ClusterState state, string stack, StackSpec spec, List<string> warnings)
+    internal static Warned<StackSpec> Plan(ClusterState state, string stack, StackSpec spec)
     {
         var deployed = state.ServiceIndex.InStack(stack).Select(service => service.Spec).Where(old => SourceOf(old) is not null).ToList();
         var services = spec.Services.Select(service => Reuse(state, service, deployed)).ToList();
         var kept = services.Where((service, i) => ImageOf(service) != ImageOf(spec.Services[i])).Select(service => service.Name).ToList();
-        if (kept.Count > 0)
-            warnings.Add($"Keeping the image of {string.Join(", ", kept)}: it has the same sources. To replace it, set build.no_cache");
-        return spec with { Services = services };
+        var warning = $"Keeping the image of {string.Join(", ", kept)}: it has the same sources. To replace it, set build.no_cache";
+        return new(spec with { Services = services }, kept.Count > 0 ? [warning] : []);
     }
 
     private static ServiceSpec Reuse(ClusterState state, ServiceSpec service, List<ServiceSpec> deployed)

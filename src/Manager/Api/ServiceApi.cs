@@ -95,14 +95,13 @@ internal sealed class ServiceApi(ClusterAccess access, PinImage pin)
         if (spec.Name.Length == 0)
             spec = spec with { Name = FreeName(access.State) };
         var id = new ServiceId(ClusterAccess.NewId());
-        var warnings = Warnings(spec);
-        spec = UserConstraints.AddTo(OmittedSettings.Merge(access.State, spec, null, warnings), request.Deployer?.Spec);
-        var create = new CreateService(id, spec) { At = access.Now, Registry = Credentials(request, spec, warnings) };
-        create = await CreateResolver(request, warnings).ResolveAsync(create, request.Stop);
-        var reply = await ProposeAsync(request, create, create.Spec, warnings);
-        warnings.AddRange(RouteWarnings.Find(access.State, [spec.Name]));
-        warnings.AddRange(await access.Manager.AwaitImageCopies([spec.Name], request.Stop));
-        await request.ReplyAsync(new ServiceCreateReply { Id = id, Warnings = [.. warnings, .. reply.Warnings], Plan = reply.Plan }, 201);
+        spec = UserConstraints.AddTo(OmittedSettings.Merge(access.State, spec, stored: null).Value, request.Deployer?.Spec);
+        var (credentials, ofLogin) = Credentials(request, spec);
+        var unpinned = new CreateService(id, spec) { At = access.Now, Registry = credentials };
+        var (create, ofTags) = await CreateResolver(request).ResolveAsync(unpinned, request.Stop);
+        var (reply, ofChange) = await ProposeAsync(request, create, create.Spec);
+        List<string> warnings = [.. Warnings(spec), .. ofLogin, .. ofTags, .. ofChange, .. reply.Warnings];
+        await request.ReplyAsync(new ServiceCreateReply { Id = id, Warnings = warnings, Plan = reply.Plan }, 201);
     }
 
     /// <summary>For a service that was given no name, as Docker does it.</summary>
@@ -128,35 +127,40 @@ internal sealed class ServiceApi(ClusterAccess access, PinImage pin)
         };
         var spec = ReadinessLabels.CopyToTemplate(await request.BodyAsync<ServiceSpec>(), service.Spec);
         var login = access.State.RegistryLogins.GetValueOrDefault(service.Id);
-        var warnings = Warnings(spec);
-        spec = OmittedSettings.Merge(access.State, spec, OmittedSettings.AreKnownTo(request) ? null : service.Spec, warnings);
+        (spec, var ofSettings) = OmittedSettings.Merge(access.State, spec, OmittedSettings.AreKnownTo(request) ? null : service.Spec);
+        List<string> warnings = [.. Warnings(spec), .. ofSettings];
         spec = HostGroupPlan.ReleaseReplicas(spec);
         if (service.AutoscaleStatus is not null && spec.Mode.Replicated != service.Spec.Mode.Replicated
             && AutoscaleOptions.Effective(spec with { Orch = spec.Orch ?? service.Spec.Orch }) is not null)
             warnings.Add($"service {service.Spec.Name} is autoscaled, so the number of replicas in its spec has no effect");
-        var credentials = Credentials(request, spec, warnings)
-            ?? (isFromPrevious ? login?.PreviousFor(spec.TaskTemplate)?.Credentials : null);
-        var update = new UpdateService(service.Id, version, spec, rollback) { At = access.Now, Registry = credentials };
-        if (request.Deployer is { } deployer && !rollback)
-            update = new DeployerSpecPlan(access.State, deployer.Spec, warnings).Adjust(update);
-        update = await CreateResolver(request, warnings).ResolveAsync(update, request.Stop);
-        var reply = await ProposeAsync(request, update, update.Spec, warnings);
-        warnings.AddRange(RouteWarnings.Find(access.State, [spec.Name]));
-        warnings.AddRange(await access.Manager.AwaitImageCopies([service.Spec.Name], request.Stop));
-        await request.ReplyAsync(rollback ? reply : reply with { Warnings = [.. warnings, .. reply.Warnings] });
+        var (credentials, ofLogin) = Credentials(request, spec);
+        credentials ??= isFromPrevious ? login?.PreviousFor(spec.TaskTemplate)?.Credentials : null;
+        var sent = new UpdateService(service.Id, version, spec, rollback) { At = access.Now, Registry = credentials };
+        var (allowed, ofUser) = request.Deployer is { } user && !rollback
+            ? new DeployerSpecPlan(access.State, user.Spec).Adjust(sent)
+            : new(sent, []);
+        var (update, ofTags) = await CreateResolver(request).ResolveAsync(allowed, request.Stop);
+        var (reply, ofChange) = await ProposeAsync(request, update, update.Spec);
+        warnings.AddRange([.. ofLogin, .. ofUser, .. ofTags, .. ofChange, .. reply.Warnings]);
+        await request.ReplyAsync(rollback ? reply : reply with { Warnings = warnings });
     }
 
-    private async Task<ServiceUpdateReply> ProposeAsync(ApiRequest request, Command command, ServiceSpec spec, List<string> warnings)
+    private async Task<Warned<ServiceUpdateReply>> ProposeAsync(ApiRequest request, Command command, ServiceSpec spec)
     {
         var images = await OwnImages.FindAsync(access.State, request.Deployer?.Spec, [spec], pin, request.Stop);
         var planned = new PlannedRequest(access, request, command with { OwnImages = images });
-        if (command is not UpdateService { Rollback: true } && await new PullLogins(request).PullAsync(access, planned, [spec], warnings))
+        var (hasPulled, ofPulls) = command is UpdateService { Rollback: true }
+            ? (false, [])
+            : await new PullLogins(request).PullAsync(access, planned, [spec]);
+        if (hasPulled)
             planned = new(access, request, command with { OwnImages = images, At = access.Now });
-        return await planned.ProposeServiceAsync();
+        var reply = await planned.ProposeServiceAsync();
+        var ofRoutes = RouteWarnings.Find(access.State, [spec.Name]);
+        return new(reply, [.. ofPulls, .. ofRoutes, .. await access.Manager.AwaitImageCopies([spec.Name], request.Stop)]);
     }
 
-    private TagResolver CreateResolver(ApiRequest request, List<string> warnings) =>
-        new(access.State, new PullLogins(request).AddTo(pin), warnings) { Deployer = request.Deployer?.Spec };
+    private TagResolver CreateResolver(ApiRequest request) =>
+        new(access.State, new PullLogins(request).AddTo(pin)) { Deployer = request.Deployer?.Spec };
 
     /// <summary>Names the placement preferences that the cluster accepts and ignores.</summary>
     private static List<string> Warnings(ServiceSpec spec) =>
@@ -166,15 +170,14 @@ internal sealed class ServiceApi(ClusterAccess access, PinImage pin)
     /// The request's credentials, bound to the image's registry. Null if it has none, or if they name another registry: the service then
     /// keeps its own.
     /// </summary>
-    private static RegistryAuth? Credentials(ApiRequest request, ServiceSpec spec, List<string> warnings)
+    private static Warned<RegistryAuth?> Credentials(ApiRequest request, ServiceSpec spec)
     {
         if (request.RegistryCredentials() is not { IsEmpty: false } given)
-            return null;
+            return new(null, []);
         var image = RegistryLogin.ImageOf(spec.TaskTemplate);
         if (given.IsFor(image) || RegistryNames.IsAlias(RegistryNames.Parse(given.ServerAddress), RegistryNames.Split(image).Registry))
-            return given.BoundTo(image);
-        warnings.Add($"the login is for {RegistryNames.Parse(given.ServerAddress)}, so it is not used for the image {image}");
-        return null;
+            return new(given.BoundTo(image), []);
+        return new(null, [$"the login is for {RegistryNames.Parse(given.ServerAddress)}, so it is not used for the image {image}"]);
     }
 
     private Task ControlAsync(ApiRequest request, UpdateAction action) =>

@@ -29,7 +29,12 @@ public sealed class StackPathAccess(ISwarmNode node, AskNodes ask, TimeProvider 
     {
         var stack = Admit(request);
         await access.FreshAsync(request.Stop);
-        return ListMounts(access.State, stack);
+        var (state, mounts) = (access.State, ListMounts(access.State, stack));
+
+        // The errors of a failed deploy have hidden its warnings, so the next one names the held changes again.
+        return state.Deploys.GetValueOrDefault(stack)?.Status is { HasEnded: true, HasSucceeded: false }
+            ? mounts with { Records = [.. mounts.Records.Select(record => record with { HeldBack = null })] }
+            : mounts;
     }
 
     /// <exception cref="ApiException">The client does not ask what tasks have written, so its deploy could replace their data.</exception>

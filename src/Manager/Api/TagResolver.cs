@@ -14,10 +14,12 @@ namespace Orchestrator.Manager.Api;
 /// Resolves the tags of one request into <see cref="TaskSpec.ImageDigest"/>. A tag is resolved when the request replaces the service's
 /// tasks anyway. Any other request keeps the digest, so scaling neither restarts a task nor brings in another image.
 /// </summary>
-/// <param name="warnings">Receives a warning for each tag that could not be resolved.</param>
-internal sealed class TagResolver(ClusterState state, PinImage pin, List<string> warnings)
+internal sealed class TagResolver(ClusterState state, PinImage pin)
 {
     private const int MaxConcurrentLookups = 16;
+
+    /// <summary>One for each tag that could not be resolved.</summary>
+    private readonly List<string> warnings = [];
 
     /// <summary>The names of the services whose tags the client wants to be left to the nodes.</summary>
     internal IReadOnlyCollection<string> Skipped { get; init; } = [];
@@ -25,20 +27,20 @@ internal sealed class TagResolver(ClusterState state, PinImage pin, List<string>
     /// <summary>The caller, if it is a deployer.</summary>
     internal UserSpec? Deployer { get; init; }
 
-    internal async Task<CreateService> ResolveAsync(CreateService command, CancellationToken stop)
+    internal async Task<Warned<CreateService>> ResolveAsync(CreateService command, CancellationToken stop)
     {
         var spec = WithDigest(command.Spec, null);
         if (Tag(spec) is null)
-            return command with { Spec = spec };
+            return new(command with { Spec = spec }, []);
         var resolved = await pin(RegistryLogin.ImageOf(spec.TaskTemplate), command.Registry ?? RegistryAuth.Anonymous, stop);
-        return command with { Spec = Pin(spec, null, resolved, intoName: false) };
+        return new(command with { Spec = Pin(spec, null, resolved, intoName: false) }, warnings);
     }
 
-    internal Task<UpdateService> ResolveAsync(UpdateService command, CancellationToken stop) =>
-        command.Rollback ? Task.FromResult(command) : ResolveAsync([command.Spec], specs => command with { Spec = specs[0] }, stop);
+    internal async Task<Warned<UpdateService>> ResolveAsync(UpdateService command, CancellationToken stop) =>
+        new(command.Rollback ? command : await ResolveAsync([command.Spec], specs => command with { Spec = specs[0] }, stop), warnings);
 
-    internal Task<DeployStack> ResolveAsync(DeployStack command, CancellationToken stop) =>
-        ResolveAsync(command.Spec.Services, specs => command with { Spec = command.Spec with { Services = specs } }, stop);
+    internal async Task<Warned<DeployStack>> ResolveAsync(DeployStack command, CancellationToken stop) => new(
+        await ResolveAsync(command.Spec.Services, specs => command with { Spec = command.Spec with { Services = specs } }, stop), warnings);
 
     private async Task<T> ResolveAsync<T>(IReadOnlyList<ServiceSpec> sent, Func<List<ServiceSpec>, T> build, CancellationToken stop)
         where T : Command

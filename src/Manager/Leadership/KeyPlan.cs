@@ -160,8 +160,8 @@ internal static class KeyPlan
         || before.UpdatesPaused != after.UpdatesPaused || CanaryOptions.Effective(before.Spec) != CanaryOptions.Effective(after.Spec);
 
     /// <summary>Labels and routes decide these, and leave the template as it is.</summary>
-    private static (bool FollowsCompose, bool IsOneShot, bool MayLoop) RestartRules(Service service) =>
-        (RestartRule.FollowsCompose(service), OneShotRule.AppliesTo(service), Completion.MayLoop(service.Spec));
+    private static (bool HasComposeLifecycle, bool IsOneShot, bool MayLoop) RestartRules(Service service) =>
+        (RestartRule.HasComposeLifecycle(service), OneShotRule.AppliesTo(service), Completion.MayLoop(service.Spec));
 
     /// <summary>The part of a job's runs that its slots read.</summary>
     private static (int? Running, ulong? FirstKept)? RunPhase(Service service) =>

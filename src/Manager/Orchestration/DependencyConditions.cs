@@ -26,7 +26,7 @@ internal static class DependencyConditions
     /// <summary>The time from which no dependency holds the task back; null if it is the first of its version in its slot.</summary>
     internal static DateTimeOffset? FindEndOfWait(ClusterState state, Service service, ServiceTask task)
     {
-        if (!RestartRule.FollowsCompose(service))
+        if (!RestartRule.HasComposeLifecycle(service))
             return null;
         // A short history may have lost the task that ran, but only such a task leaves a delay to its successor.
         var isRestart = task.NotBefore > task.CreatedAt
@@ -112,10 +112,10 @@ internal static class DependencyConditions
 
     /// <summary>Only a deploy starts it again.</summary>
     private static bool IsGivenUp(ClusterState state, Service other) =>
-        RestartRule.FollowsCompose(other) && state.Tasks.IndexFor(other.Id).Counts is { Live: 0, Failed: > 0 };
+        RestartRule.HasComposeLifecycle(other) && state.Tasks.IndexFor(other.Id).Counts is { Live: 0, Failed: > 0 };
 
     /// <summary>A setup service that has ended will not be healthy again.</summary>
-    private static bool HasDoneItsWork(ClusterState state, Service other) => Dialect.IsCompose(other.Spec.Labels)
+    private static bool HasDoneItsWork(ClusterState state, Service other) => Dialect.Of(other.Spec.Labels).HasComposeLifecycle
         && state.Tasks.IndexFor(other.Id).Counts.Unfinished == 0 && Migrations.PresentRun(state, other).Exists(run => run.DoneSlots > 0);
 
     /// <summary>A migration waits for an optional dependency only while that is starting without an error.</summary>

@@ -42,7 +42,7 @@ internal static class PortProblems
         var servesPeers = state.ServiceIndex.DependentsOf(service.Spec.Name).Any() && !state.RouteIndex.Forwards(service.Id);
         var wasOpen = ports.IsOnFormerTarget || state.Tasks.InSlot(service.Id, SlotId.For(failure.Newest))
             .Any(task => task.Status.Listens.Intersect(ports.Closed, StringComparer.Ordinal).Any());
-        return RestartRule.FollowsCompose(service) && servesPeers && !wasOpen;
+        return RestartRule.HasComposeLifecycle(service) && servesPeers && !wasOpen;
     }
 
     private static bool AreEverywhere(ClusterState state) =>

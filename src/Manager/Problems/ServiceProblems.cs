@@ -56,7 +56,7 @@ internal sealed class ServiceProblems(VolumeDeadlines volumes)
         var suspect = PortProblems.Block(state, service) ? Suspect(service.Id) : suspects.GetValueOrDefault(service.Id);
         var progress = new ProgressCounts(state, service);
         var slots = suspect?.FindFailures(state, service, now).FindAll(slot => progress.IsUpToDate(slot.Newest)) ?? [];
-        var mayAwaitPeers = slots.Count > 0 && RestartRule.FollowsCompose(service);
+        var mayAwaitPeers = slots.Count > 0 && RestartRule.HasComposeLifecycle(service);
         var peersReadyAt = mayAwaitPeers ? ServiceDependencies.EstimateReadyTime(state, service) : null;
         var verdict = VerdictPlan.Judge(
             service, new(progress.Count(), slots, suspect?.FindBlockedPorts(state, service, now)) { PeersReadyAt = peersReadyAt },

@@ -55,7 +55,7 @@ internal sealed class ServiceStatuses(ClusterState state)
     private List<ServiceTask> NotReady(Service service)
     {
         var index = state.Tasks.IndexFor(service.Id);
-        var mayBeStopped = index.SlotsWithErrors.Count > 0 && Dialect.IsCompose(service.Spec.Labels);
+        var mayBeStopped = index.SlotsWithErrors.Count > 0 && Dialect.Of(service.Spec.Labels).KeepsContainers;
         return !mayBeStopped && !index.Templates.Any(static t => t.Template.ContainerSpec?.Orch?.Readiness is not null) ? [] :
         [
             .. index.SlotsWithErrors.Keys.SelectMany(slot => state.Tasks.InSlot(service.Id, slot))

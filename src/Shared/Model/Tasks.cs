@@ -182,6 +182,10 @@ public sealed record ServiceTaskStatus
 
     /// <summary>The task is not ready because its container is paused. It gets connections only while no other task serves.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsPaused { get; init; }
+
+    /// <summary>The program has exited with 0, but too late to have completed, so it is restarted. Only the managers set it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsRecycled { get; init; }
+
     /// <summary>The number of the task's processes that the kernel has killed for memory. The task may have gone on.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public int OomKills { get; init; }
     /// <summary>The reason why the task did not get the container's files of the slot's last task on its node.</summary>

@@ -23,7 +23,7 @@ public static class TaskNames
     /// <param name="labels">Those of the service.</param>
     public static string? FindNumbered(string service, IReadOnlyDictionary<string, string> labels, int slot)
     {
-        if (slot == 0 || !labels.TryGetValue(StackSpec.NamespaceLabel, out var stack) || !Dialect.IsCompose(labels))
+        if (slot == 0 || !labels.TryGetValue(StackSpec.NamespaceLabel, out var stack) || !Dialect.Of(labels).HasComposeNames)
             return null;
         return service.StartsWith(stack + "_", StringComparison.Ordinal)
             ? FormattableString.Invariant($"{stack}-{service[(stack.Length + 1)..]}-{slot}")

@@ -25,6 +25,8 @@ public abstract class CheckoutScene : IAsyncLifetime
     /// <summary>The variables of the user's shell.</summary>
     private protected Dictionary<string, string> Variables { get; } = [];
 
+    private protected virtual int Workers => 0;
+
     private string Folder => $"{Home}/project";
 
     public async ValueTask InitializeAsync()
@@ -33,7 +35,7 @@ public abstract class CheckoutScene : IAsyncLifetime
         ThreadPool.SetMinThreads(4 * Environment.ProcessorCount, 1); // the client blocks its thread while another one responds
         var builds = new BuildStorage(root, TimeProvider.System);
         var store = await ImageStore.OpenAsync(new() { DataRoot = root }, builds, CancellationToken.None);
-        Cluster = new(root, store.Files, workers: 0);
+        Cluster = new(root, store.Files, Workers);
         daemon = new(Cluster);
         await daemon.StartAsync();
         Directory.CreateDirectory(Folder);
@@ -78,7 +80,7 @@ public abstract class CheckoutScene : IAsyncLifetime
         var result = await Task.Run(() => daemon.RunAsync(line.Split(' ', StringSplitOptions.RemoveEmptyEntries), shell => shell with
         {
             Folder = Folder,
-            Environment = new Dictionary<string, string>(shell.Environment.Concat(Variables).Where(one => one.Key != "HOME")) { ["HOME"] = Home },
+            Environment = new Dictionary<string, string>(Variables.UnionBy(shell.Environment, one => one.Key)) { ["HOME"] = Home },
             InputIsTerminal = typed is not null, ErrorIsTerminal = typed is not null, IsTerminal = typed is not null,
             OpenInput = () => new MemoryStream(Encoding.UTF8.GetBytes($"{answers.Dequeue()}\n")),
         }));

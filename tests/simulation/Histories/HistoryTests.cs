@@ -1,4 +1,5 @@
 using Orchestrator.Tests.Histories;
+using Orchestrator.Tests.Histories.Site;
 
 namespace Orchestrator.Tests.Simulation.Histories;
 
@@ -29,6 +30,16 @@ public sealed class HistoryTests
     {
         RequireRoot();
         return search.CheckSeedsAsync([.. Seeds.Take(20)], Steps.MixSharing);
+    }
+
+    [Fact]
+    [Trait("Seeded", "true")]
+    public Task Random_histories_in_the_dialect_swarm_break_no_invariant()
+    {
+        RequireRoot();
+
+        // This dialect retries a setup service that fails, and the model runs its acts once.
+        return search.CheckSeedsAsync([.. Seeds.Take(20)], (history, _) => [Steps.Swarm, .. history.Remove(SiteSteps.SetupService)]);
     }
 
     [Fact]

@@ -163,7 +163,7 @@ internal sealed class SimulatedHost(SimulatedCluster cluster, NodeId id)
         if (program != task.Spec.ContainerSpec!.Args[^1])
             Events++;
         if (!container.IsRunning || program is "false" or "exit 1")
-            return Status(TaskState.Failed, "task: non-zero exit (1)") with { ContainerStatus = new() { ExitCode = 1 } };
+            return Status(TaskState.Failed, "task: non-zero exit (1)") with { Cause = "TaskExited", ContainerStatus = new() { ExitCode = 1 } };
         return program == "exit 0" ? Status(TaskState.Complete) : null;
     }
 
@@ -205,7 +205,8 @@ internal sealed class SimulatedHost(SimulatedCluster cluster, NodeId id)
 
         RecordEvent(container);
         container.IsRunning = true;
-        return Status(task.Spec.ContainerSpec!.Healthcheck is null ? TaskState.Running : TaskState.Starting);
+        var status = Status(task.Spec.ContainerSpec!.Healthcheck is null ? TaskState.Running : TaskState.Starting);
+        return container.Service == "db" ? status with { Listens = ["5432/tcp"] } : status;
     }
 
     private async Task<string> MountAsync(SimulatedContainer container, Mount mount)

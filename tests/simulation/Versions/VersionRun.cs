@@ -75,10 +75,10 @@ internal sealed class VersionRun
 
     private async Task<Command> RequestAsync()
     {
-        var resolver = new TagResolver(state, PinAsync, []);
+        var resolver = new TagResolver(state, PinAsync);
         var (service, secret) = (state.ServiceIndex.Named($"s_{random.Below(2)}"), state.SecretNamed("s_key"));
         if (service is null || secret is null || random.Chance(25))
-            return await resolver.ResolveAsync(Deploy(), CancellationToken.None);
+            return (await resolver.ResolveAsync(Deploy(), CancellationToken.None)).Value;
         var image = Images[random.Below(Images.Length)];
         var update = new UpdateService(service.Id, service.Version.Index, service.Spec) { At = now };
         return random.Below(8) switch
@@ -90,9 +90,10 @@ internal sealed class VersionRun
             },
             2 => new ReplacePayload(secret.Id, secret.Version.Index, ids.Next()) { At = now, Secret = Secret() },
             3 => update with { Rollback = true },
-            4 or 5 => await resolver.ResolveAsync(update with { Spec = service.Spec with { Mode = Mode() } }, CancellationToken.None),
-            _ => await resolver.ResolveAsync(
-                update with { Spec = Spec(service.Spec.Name, image), Registry = Login(image) }, CancellationToken.None),
+            4 or 5 => (await resolver.ResolveAsync(
+                update with { Spec = service.Spec with { Mode = Mode() } }, CancellationToken.None)).Value,
+            _ => (await resolver.ResolveAsync(
+                update with { Spec = Spec(service.Spec.Name, image), Registry = Login(image) }, CancellationToken.None)).Value,
         };
     }
 

@@ -51,6 +51,7 @@ internal static class ComposeFile
             (project.HasCopies, "copies: 1, every: 2s, failover: {max_age: 10m}"),
             (project.HasBackups, $"backup: {{to: {repository}, password: key}}"));
         var settings = Mapping(
+            (project.IsForSwarm, "dialect: swarm"),
             (project.IsProtected, "protected: true"),
             (project.RollsBack, "on_failure: rollback"),
             (project.PinsImages, "images: pinned"),
@@ -100,7 +101,9 @@ internal static class ComposeFile
 
         // Without Git, only the user can say that all of the checkout's files there are code.
         var syncsAll = mount.Target == Targets.Site && !project.HasGit;
+        var isOutside = project is { IsFileMoved: true, HasGit: false } && mount.Kind == SourceKind.Checkout;
         var keys = Mapping(
+            (isOutside && !syncsAll && !mount.SyncsVendor, "sync: []"),
             (mount.Follows, "data: follow"), (mount is { IsShared: true, Kind: SourceKind.Checkout }, "data: shared"),
             (mount.SyncsVendor, "sync: [vendor]"), (syncsAll, "sync: [.]"),
             (mount.MovedFrom is not null, $"moved_from: {mount.MovedFrom}"));

@@ -14,11 +14,16 @@ internal sealed class HistorySearch(Func<int, Task<IStackDriver>> start)
     {
         if (Environment.GetEnvironmentVariable("ORCH_HISTORY") is { } texts)
             return CheckAllAsync([.. texts.Split(';').Select(text => (text, Steps.Parse(text)))]);
-        var first = ReadNumber("ORCH_HISTORY_SEED", seeds[0]);
-        var chosen = Enumerable.Range(0, ReadNumber("ORCH_HISTORY_COUNT", seeds.Count)).Select(offset => first + (ulong)offset);
-        return CheckAllAsync([.. chosen.Select(seed => ($"seed {seed}", Generate(seed)))]);
+        return CheckAllAsync([.. ChooseSeeds(seeds).Select(seed => ($"seed {seed}", Generate(seed)))]);
 
         ImmutableArray<Step> Generate(ulong seed) => mix?.Invoke(HistoryGenerator.Generate(seed), seed) ?? HistoryGenerator.Generate(seed);
+    }
+
+    /// <summary>The seeds, or those that the variables name.</summary>
+    internal static IEnumerable<ulong> ChooseSeeds(IReadOnlyList<ulong> seeds)
+    {
+        var first = ReadNumber("ORCH_HISTORY_SEED", seeds[0]);
+        return Enumerable.Range(0, ReadNumber("ORCH_HISTORY_COUNT", seeds.Count)).Select(offset => first + (ulong)offset);
     }
 
     internal static IEnumerable<string> ReadRegressions() =>

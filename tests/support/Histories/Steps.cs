@@ -133,10 +133,13 @@ internal static class Steps
         Edit("toggle-shared-db", Nodes, (p, _) => p.ChangeMount(Targets.Database, ToggleShared)),
     ];
 
+    /// <summary>No seed draws it either. It stands before a history, whose files then state the dialect <c>swarm</c>.</summary>
+    internal static Step Swarm { get; } = Edit("swarm", None, (p, _) => p with { IsForSwarm = true });
+
     internal static ImmutableArray<Step> All { get; } =
     [
         .. Foundations, .. Databases, .. Options, .. Changes, .. Deploys, .. Writes, .. Events, .. SiteSteps.All, DeployCommit, Paste,
-        .. Sharing,
+        .. Sharing, Swarm,
     ];
 
     /// <summary>The history gets uploads. Before each of its deploys, the uploads and the database may get or lose the key.</summary>

@@ -33,8 +33,6 @@ internal static class PastedProject
         };
         var result = ComposeReader.Read(inputs);
         List<Problem> problems = [.. result.Problems.Select(problem => WithoutFolder(problem, inputs.Folder)), .. ListBuilds(result.File)];
-        if (result.File is { } read)
-            problems.AddRange(FormerReadingPlan.Check(read, inputs, inputs, deployed, variables.Stored));
         if (problems.Count > 0)
         {
             var summary = problems.Count == 1 ? "The file has a problem." : $"The file has {problems.Count} problems.";
@@ -42,6 +40,8 @@ internal static class PastedProject
         }
 
         var (file, warnings) = (variables.WithUses(result.File!, inputs, files: []), result.Warnings);
+        var ofMeaning = FormerReadingPlan.Ask(result.File!, inputs, inputs, deployed, variables.Stored);
+        file = file with { Questions = [.. ofMeaning, .. file.Questions] };
         var content = FileText.Read(FileName, text, new())!;
         if (content.Length > StackInputs.MaxTextCharacters)
             warnings = [.. warnings, $"The cluster does not keep a file above {StackInputs.MaxTextCharacters >> 10} KiB: keep your copy."];

@@ -6,7 +6,7 @@ using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Cli.Commands.Progress;
 
-/// <summary>Names the restarts that a successful change has tolerated by Compose's rules.</summary>
+/// <summary>Names the restarts that a successful change has tolerated, and the services that it has taken for completed.</summary>
 internal static class RestartWarningPlan
 {
     private const int KilledCode = 137, TerminatedCode = 143;
@@ -15,10 +15,15 @@ internal static class RestartWarningPlan
     internal static IEnumerable<string> List(IEnumerable<Service> services, IEnumerable<ServiceTask> tasks)
     {
         var tasksOf = tasks.ToLookup(task => task.ServiceId);
-        var working = services.Where(s => s.ServiceStatus?.Verdict?.State == VerdictState.Running && Dialect.IsCompose(s.Spec.Labels));
+        var working = services.Where(s => s.ServiceStatus?.Verdict?.State == VerdictState.Running);
         foreach (var service in working.OrderBy(s => s.Spec.Name, StringComparer.Ordinal))
         {
             var (name, logs) = (service.Spec.Name, $"See: orch service logs {ShellQuoting.Quote(service.Spec.Name)}");
+            var isTakenForScript = service.Migration is null && ComposeRules.Has(service.Spec.Labels, ComposeRules.Recycled);
+            if (isTakenForScript && tasksOf[service.Id].Any(Completion.IsDone))
+                yield return $"{name} has completed, and is not restarted. If it must keep running, give it \"restart: always\"";
+            if (!Dialect.Of(service.Spec.Labels).HasComposeLifecycle)
+                continue;
             if (tasksOf[service.Id].Any(task => Completion.IsLoopRun(service, task)))
                 yield return $"WARNING: {name} exits with code 0, and its restart policy restarts it each time. {logs}";
             else if (tasksOf[service.Id].Any(task => task.Status.State == TaskState.Failed && !HasLostOwner(task)))

@@ -153,7 +153,8 @@ internal static class DeployPipeline
         if (options.Only.Count > 0)
             return spec with { Inputs = inputs with { Supplied = [.. (inputs.Supplied ?? []).Union(file.FormerlySupplied)] } };
         var answers = questions.Recorded.UnionBy(inputs.Answers?.Where(_ => inputs.Files.Count == 0) ?? [], answer => answer.Key);
-        return spec with { Inputs = inputs with { Answers = answers.ToDictionary(StringComparer.Ordinal) } };
+        inputs = inputs with { Answers = answers.ToDictionary(StringComparer.Ordinal) };
+        return spec with { Inputs = KnownNotices.AddTo(inputs, file.Warnings) };
     }
 
     /// <summary>The front end of the dry run that collects questions. It shows nothing, and adds the manager's losses to them.</summary>

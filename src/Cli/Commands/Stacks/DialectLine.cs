@@ -1,9 +1,11 @@
 using Orchestrator.Cli.Commands.Stacks.Mounts;
+using Orchestrator.Cli.Compose;
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compose;
 
 namespace Orchestrator.Cli.Commands.Stacks;
 
-/// <summary>Says which dialect a deploy has detected, and what that means for a program that exits with 0.</summary>
+/// <summary>Names the dialect that a deploy has detected, if it decides what happens when one of the services exits with 0.</summary>
 internal static class DialectLine
 {
     internal static DeployNotices Describe(Project project)
@@ -11,9 +13,15 @@ internal static class DialectLine
         var (file, stack, _) = project;
         if (file.Dialect is not { IsNewlyDetected: true, Value: var dialect })
             return new();
-        var ending = file.Services.Where(service => ComposeRules.Has(service.ServiceLabels, ComposeRules.OneShot)).ToList();
-        var (program, usual) = dialect == Dialect.Swarm ? ("Swarm", ": a service restarts after exit code 0") : ("Compose", "");
-        var exit = ending.Count > 0 ? $": without \"restart\", exit code 0 ends {FolderText.List(ending.Select(one => one.Name))}" : usual;
-        return new() { Lines = [$"Stack {stack} uses {program}'s defaults (x-orch.dialect){exit}"] };
+        var awaited = file.Services.SelectMany(service => service.DependsOn).Where(need => need.Condition == DependencyCondition.Completed);
+        var names = file.Services.Where(service => service is { RunsBeforeDeploy: false, RunsAtEveryDeploy: null })
+            .Where(service => Has(service, ComposeRules.OneShot) && Has(service, ComposeRules.Recycled) != dialect.LeavesEnded)
+            .Select(service => service.Name).Except(awaited.Select(need => need.Service), StringComparer.Ordinal).ToList();
+        if (names.Count == 0)
+            return new();
+        var effect = dialect.LeavesEnded ? "ends" : "after this deploy restarts";
+        return new() { Lines = [$"Stack {stack} has the dialect {dialect.Name}: without \"restart\", exit code 0 {effect} {FolderText.List(names)}"] };
+
+        static bool Has(ComposeService service, string rule) => ComposeRules.Has(service.ServiceLabels, rule);
     }
 }

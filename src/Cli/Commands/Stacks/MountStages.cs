@@ -54,7 +54,7 @@ internal sealed class MountStages(Invocation call, Project project, DeployOption
             VolumeDefaults = Labels(file.VolumeDefaults),
             Volumes = [.. file.Volumes.Select(volume => StackConversion.Name(volume, stack))],
             FixedVolumes = [.. named.Select(volume => StackConversion.Name(volume, stack))],
-            Dialect = file.Dialect?.Value.Name, IsDialectStated = file.Dialect is { IsStated: true },
+            Dialect = file.Dialect?.Value.Name,
             ImpliedDependencies = [.. dependencies[true].Except(dependencies[false], StringComparer.Ordinal)],
         };
     }
@@ -114,7 +114,7 @@ internal sealed class MountStages(Invocation call, Project project, DeployOption
         return (held, DeployNotices.From(warnings, []));
     }
 
-    /// <summary>The deployed image is read only if the new one may have volumes, to tell which of them are new.</summary>
+    /// <summary>An image is read only if the deployed mounts do not show its volumes.</summary>
     private async Task<List<DeclaredVolumes>> ListDeclaredAsync(
         StackSpec spec, StackMounts deployed, PinnedStack pinned, CancellationToken stop)
     {
@@ -125,20 +125,11 @@ internal sealed class MountStages(Invocation call, Project project, DeployOption
             let former = deployed.Services.FirstOrDefault(known => known.Name == service.Name)
             where !service.Mode.IsJob
             where former?.HasVolumesOf(image) != true || HasFurtherTargets(former, service)
-            select (Image: image, Former: former)).ToList();
-        await cluster.PrefetchVolumesAsync(changed.Select(one => one.Image).Where(IsLookedUp).Except(pinned.Volumes.Keys), stop);
-        foreach (var (image, former) in changed)
-        {
-            if (await ReadAsync(image) is not [] && former is { HasUnreadImage: false })
-                await ReadAsync(former.Image);
-        }
-
+            select image).ToList();
+        await cluster.PrefetchVolumesAsync(changed.Where(IsLookedUp).Except(pinned.Volumes.Keys), stop);
+        foreach (var image in changed.Distinct(StringComparer.Ordinal))
+            read[image] = pinned.Volumes.GetValueOrDefault(image) ?? await cluster.ListVolumesAsync(image, IsLookedUp(image), stop);
         return [.. read.Where(pair => pair.Value is not null).Select(pair => new DeclaredVolumes(pair.Key) { Targets = pair.Value! })];
-
-        async Task<IReadOnlyList<string>?> ReadAsync(string image) =>
-            read.TryGetValue(image, out var known)
-                ? known
-                : read[image] = pinned.Volumes.GetValueOrDefault(image) ?? await cluster.ListVolumesAsync(image, IsLookedUp(image), stop);
 
         bool IsLookedUp(string image) => options.Tags.AsksRegistries && image.Contains('@', StringComparison.Ordinal);
     }

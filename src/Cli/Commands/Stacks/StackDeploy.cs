@@ -39,7 +39,8 @@ internal static class StackDeploy
             var tags = new TagOptions(FlagValues.OneOf(call, resolve, "always", "changed", "never") ?? "always") { Pulls = call.Get(pull) };
             if (tags is { Pulls: true, AsksRegistries: false })
                 throw new CommandException("conflicting options: --pull cannot be used with --resolve-image never");
-            var project = await ReadAsync(call, files, call.Get(name), PreviewDeploy.ReadLifetime(call, expire, call.Get(name)), stop);
+            var lifetime = PreviewDeploy.ReadLifetime(call, expire, call.Get(name));
+            var project = await ReadAsync(call, files, call.Get(name), lifetime, call.Get(dryRun), stop);
             var options = new DeployOptions
             {
                 Tags = tags, SendsCredentials = call.Get(auth), Prune = call.Get(prune), IsDryRun = call.Get(dryRun),
@@ -53,9 +54,9 @@ internal static class StackDeploy
 
     /// <summary>The first stage for a folder, and for the commit that a watch has fetched into one.</summary>
     private static async Task<Project> ReadAsync(
-        Invocation call, StackFileFlags files, string? name, TimeSpan? lifetime, CancellationToken stop)
+        Invocation call, StackFileFlags files, string? name, TimeSpan? lifetime, bool isDryRun, CancellationToken stop)
     {
-        var (file, folder) = await StackFiles.ReadAsync(call, files.Read(call), name, lifetime, stop);
+        var (file, folder) = await StackFiles.ReadAsync(call, files.Read(call), name, lifetime, repeatsWarnings: isDryRun, stop);
         var stack = Name(name ?? file.Name);
         return new(file with { Commit = StackCommit.Find(call.Shell, folder) }, stack, new(call.Shell, folder));
     }

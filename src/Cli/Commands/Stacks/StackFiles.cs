@@ -20,9 +20,10 @@ internal static class StackFiles
     /// </summary>
     /// <param name="stack">Null: the name in the files.</param>
     /// <param name="lifetime">That of <c>--expire</c>. Without it, a preview keeps its own.</param>
+    /// <param name="repeatsWarnings">Also prints those that the last deploy has printed.</param>
     /// <exception cref="CommandException">A file cannot be read, or there are problems: all of them are in the message.</exception>
     internal static async Task<(ComposeFile File, string Folder)> ReadAsync(
-        Invocation call, StackFileFinder files, string? stack, TimeSpan? lifetime, CancellationToken stop)
+        Invocation call, StackFileFinder files, string? stack, TimeSpan? lifetime, bool repeatsWarnings, CancellationToken stop)
     {
         var named = files.Open();
         var name = stack ?? ComposeReader.ReadName(named);
@@ -37,30 +38,20 @@ internal static class StackFiles
             PreviewDeploy.RequireNew(deployed!);
         lifetime ??= PreviewDeploy.KeepLifetime(variables, deployed!);
         inputs = variables.AddTo(inputs) with { Deployed = OverrideFile.Record(deployed!, inputs), ExpireAfter = lifetime };
-        var file = await ReadAsync(call.Shell, inputs);
-        if (FormerReadingPlan.Check(file, inputs, named, deployed!, variables.Stored) is [_, ..] changes)
-            throw Refuse(changes);
+        var result = ComposeReader.Read(inputs);
+        var known = repeatsWarnings || result.File is null ? null : variables.Stored.Inputs;
+        var file = await ReportAsync(call.Shell, result with { Warnings = [.. result.Warnings.Where(IsNew)] });
+        var ofMeaning = FormerReadingPlan.Ask(file, inputs, named, deployed!, variables.Stored);
         if (lifetime is null && deployed!.Services.Count == 0)
             await PreviewDeploy.RequireOrdinaryAsync(call, file, final, stop);
-        if (variables.ListUnused() is [_, ..] unused)
-        {
-            await call.WarnAsync(
-                [$"WARNING: the file does not use the stored {string.Join(", ", unused)}: "
-                    + "to pass a variable to a container, list it under 'environment'"]);
-        }
-
-        if (variables.ListUnstored() is [var first, ..] unstored)
-        {
-            await call.WarnAsync(
-            [
-                $"WARNING: stack {final} has stored variables, but reads {string.Join(", ", unstored)} from this machine's .env. "
-                + $"To store a value: orch stack env set {final} {first}=VALUE",
-            ]);
-        }
-
-        file = variables.WithUses(file, inputs, ListNames(inputs)) with { Name = final };
+        var ofVariables = variables.ListWarnings().ToList();
+        await call.WarnAsync(ofVariables.Where(IsNew));
+        file = variables.WithUses(file, inputs, ListNames(inputs)) with { Name = final, Warnings = [.. result.Warnings, .. ofVariables] };
         var ofOverride = files.FoundOverride is { } found ? OverrideFile.Ask(named, found, deployed!, variables.Stored.Inputs) : [];
-        return (file with { Questions = [.. ofOverride.Select(one => new FileQuestion(one)), .. file.Questions] }, inputs.Folder);
+        List<FileQuestion> questions = [.. ofOverride.Select(one => new FileQuestion(one)), .. ofMeaning, .. file.Questions];
+        return (file with { Questions = questions }, inputs.Folder);
+
+        bool IsNew(string warning) => !KnownNotices.Contains(known, warning);
     }
 
     /// <summary>Reads the files for <c>stack config</c>. It needs no cluster, but takes the stored variables if one responds.</summary>
@@ -108,9 +99,11 @@ internal static class StackFiles
     }
 
     /// <param name="advice">Follows the problems if a variable has no value.</param>
-    private static async Task<ComposeFile> ReadAsync(Shell shell, ComposeInputs inputs, string? advice = null)
+    private static Task<ComposeFile> ReadAsync(Shell shell, ComposeInputs inputs, string? advice = null) =>
+        ReportAsync(shell, ComposeReader.Read(inputs), advice);
+
+    private static async Task<ComposeFile> ReportAsync(Shell shell, ComposeResult result, string? advice = null)
     {
-        var result = ComposeReader.Read(inputs);
         foreach (var warning in result.Warnings)
             await shell.Error.WriteLineAsync(warning + "\n");
         var isAdvised = advice is not null

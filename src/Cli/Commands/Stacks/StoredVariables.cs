@@ -52,12 +52,23 @@ internal sealed class StoredVariables(EngineClient client, string stack, Cancell
         return Values.GetValueOrDefault(name);
     }
 
-    /// <summary>The variables that the files have not asked for. They reach no container, although people expect that.</summary>
-    internal List<string> ListUnused() => [.. Values.Keys.Where(name => !asked.Contains(name))];
+    /// <summary>Call it after the files were read.</summary>
+    internal IEnumerable<string> ListWarnings()
+    {
+        // Such a variable reaches no container, although people expect that.
+        if (Values.Keys.Where(name => !asked.Contains(name)).ToList() is [_, ..] unused)
+        {
+            yield return $"WARNING: the file does not use the stored {string.Join(", ", unused)}: "
+                + "to pass a variable to a container, list it under 'environment'";
+        }
 
-    /// <summary>The variables with a value from this machine's <c>.env</c>, if others are stored. Compose's own are no settings.</summary>
-    internal List<string> ListUnstored() =>
-        Values.Count == 0 ? [] : [.. fromDotEnv.Where(name => !name.StartsWith("COMPOSE_", StringComparison.Ordinal))];
+        var unstored = fromDotEnv.Where(name => !name.StartsWith("COMPOSE_", StringComparison.Ordinal)).ToList();
+        if (Values.Count > 0 && unstored is [var first, ..])
+        {
+            yield return $"WARNING: stack {stack} has stored variables, but reads {string.Join(", ", unstored)} from this machine's .env. "
+                + $"To store a value: orch stack env set {stack} {first}=VALUE";
+        }
+    }
 
     /// <summary>The variables that the files have not asked for, and that have changed since the project's files were deployed.</summary>
     internal List<string> ListPending() => [.. (Stored.Inputs?.Pending ?? [.. Values.Keys]).Where(name => !asked.Contains(name))];

@@ -73,9 +73,8 @@ internal sealed class ComposeFileParser(ParserContext context)
         if (context.Inputs.Deployed is not { } stack)
             return null;
         var enabled = section.ListNamed().Where(entry => entry.Value is MappingNode)
-            .Select(entry => (entry.Key, Body: section.Nested((MappingNode)entry.Value, entry.Key)))
-            .Where(service => profiles.IsEnabled(service.Body));
-        return DialectRule.Choose(stated, stack, [.. enabled], version) with { HasVersion = version is not null };
+            .Select(entry => section.Nested((MappingNode)entry.Value, entry.Key)).Where(profiles.IsEnabled);
+        return DialectRule.Choose(stated, stack, [.. enabled], version);
     }
 
     private List<ComposeService> ReadServices(
@@ -86,7 +85,7 @@ internal sealed class ComposeFileParser(ParserContext context)
         var names = section.Entries.Select(entry => entry.Key).ToHashSet(StringComparer.Ordinal);
         var deploying = dialect is null
             ? null
-            : new ComposeKeyParser(parser, context.Inputs.Deployed!, dialect, names) { OnFailure = onFailure };
+            : new ComposeKeyParser(parser, context.Inputs.Deployed!, dialect.Value, names) { OnFailure = onFailure };
         foreach (var entry in section.ListNamed())
         {
             if (!ComposeNames.IsValid(entry.Key))

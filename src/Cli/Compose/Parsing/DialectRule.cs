@@ -9,27 +9,20 @@ namespace Orchestrator.Cli.Compose.Parsing;
 /// </summary>
 internal static class DialectRule
 {
-    /// <param name="services">The services that are deployed, by their keys.</param>
+    /// <param name="services">The services that are deployed.</param>
     /// <param name="version">The file's <c>version</c>. Swarm's files have 3 or 3.x, and Compose needs none.</param>
-    internal static DialectChoice Choose(
-        Dialect? stated, DeployedStack stack, IReadOnlyList<(string Key, MapReader Body)> services, string? version)
+    internal static DialectChoice Choose(Dialect? stated, DeployedStack stack, IReadOnlyList<MapReader> services, string? version)
     {
-        if (stated is not null)
-            return new(stated) { IsStated = true };
-
         // The file that the dashboard makes of a stack has the stored labels.
-        var stored = FindStored(stack.Services.Select(service => service.Labels))
-            ?? FindStored(services.Select(service => service.Body.Map("deploy")?.Labels("labels") ?? []));
-        if (stored is not null)
-            return new(stored);
-        var detected = services.Any(service => IsForSwarm(service.Body, version)) ? Dialect.Swarm : Dialect.Compose;
-
-        // Only a new service stores the choice: a further label would repeat the jobs and migrations of an unchanged file.
-        return new(detected) { IsNewlyDetected = services.Any(service => stack.Find(service.Key) is null) };
+        var inFile = services.Select(service => Dialect.FromLabels(service.Map("deploy")?.Labels("labels") ?? []));
+        var known = stated ?? FindOnly(stack.Services.Select(service => Dialect.Of(service.Labels))) ?? FindOnly(inFile);
+        if (known is not null)
+            return new(known);
+        return new(services.Any(service => IsForSwarm(service, version)) ? Dialect.Swarm : Dialect.Compose, IsNewlyDetected: true);
     }
 
-    private static Dialect? FindStored(IEnumerable<IReadOnlyDictionary<string, string>> labels) =>
-        labels.Select(Dialect.FromLabels).OfType<Dialect>().Distinct().ToList() is [var only] ? only : null;
+    private static Dialect? FindOnly(IEnumerable<Dialect?> dialects) =>
+        dialects.OfType<Dialect>().Distinct().ToList() is [var only] ? only : null;
 
     private static bool IsForSwarm(MapReader body, string? version)
     {
@@ -44,7 +37,8 @@ internal static class DialectRule
         // Compose files have the other keys too. But their servers need "restart", which Swarm ignores.
         if (mode == "replicated-job" || body.Take("restart") is not null)
             return false;
-        var hasKeyOfBoth = version is ['3', ..] && HasKey("replicas", "restart_policy", "mode");
+        var isScaled = deploy.Take("replicas") is ScalarNode { Text: not "1" };
+        var hasKeyOfBoth = version is ['3', ..] && (isScaled || HasKey("restart_policy", "mode"));
         return hasKeyOfBoth || HasKey("update_config", "rollback_config", "endpoint_mode");
 
         bool HasKey(params string[] keys) => Array.Exists(keys, key => deploy.Take(key) is not null);

@@ -47,7 +47,7 @@ internal sealed class JoinedNamespaces(IReadOnlyList<ComposeService> services, I
         join.NamesContainer ? byContainer[join.Name].FirstOrDefault() : byName.GetValueOrDefault(join.Name);
 
     private static bool IsInDialect(ComposeService service, ComposeJoin join) =>
-        !service.FollowsSwarm || join is { IsNetwork: true, NamesContainer: false };
+        service.Dialect.AppliesHostKeys || join is { IsNetwork: true, NamesContainer: false };
 
     private string? FindBlocker(ComposeService service, ComposeJoin join)
     {

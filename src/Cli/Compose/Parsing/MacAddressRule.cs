@@ -55,6 +55,6 @@ internal sealed class MacAddressRule(IReadOnlyList<ComposeNetwork> networks, Pro
             RollbackConfig = service.RollbackConfig,
             Orch = new() { Autoscale = service.Autoscale, Canary = service.Canary },
         };
-        return service.FollowsSwarm ? IgnoredKeys.AsInSwarm : FixedMac.FindBlocker(spec, address);
+        return service.Dialect.AppliesHostKeys ? FixedMac.FindBlocker(spec, address) : IgnoredKeys.AsInSwarm;
     }
 }

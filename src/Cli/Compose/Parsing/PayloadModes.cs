@@ -22,10 +22,7 @@ internal sealed class PayloadModes(
 
     internal ComposeService Apply(ComposeService service)
     {
-        // Such a script has run without the modes. A new mode would run it again, and a second run of a seed may delete data.
-        var isScriptWithoutDialect =
-            Dialect.FromLabels(service.ServiceLabels) is null && ComposeRules.Has(service.ServiceLabels, ComposeRules.OneShot);
-        if (!Dialect.IsCompose(service.ServiceLabels) || isScriptWithoutDialect)
+        if (!Dialect.Of(service.ServiceLabels).AppliesHostKeys)
             return service;
         var deployed = stack?.Find(service.Name)?.TaskTemplate.ContainerSpec ?? new();
         return service with

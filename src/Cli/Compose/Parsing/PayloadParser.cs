@@ -56,7 +56,7 @@ internal sealed class PayloadParser(ParserContext context)
     {
         foreach (var payload in declared.Where(payload => payload.Data is []))
         {
-            if (dialect == Dialect.Swarm)
+            if (dialect is { AppliesHostKeys: false })
                 problems.Add(payload.At, $"{section}.{payload.Key} is empty, but a {section[..^1]} must contain data");
             else
                 problems.Warn($"WARNING: {payload.At}: {section}.{payload.Key} is empty");

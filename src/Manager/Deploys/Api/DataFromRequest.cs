@@ -14,14 +14,16 @@ namespace Orchestrator.Manager.Deploys.Api;
 /// Turns <see cref="StackSpec.DataFrom"/> into the <see cref="DeployStack.Fills"/> of one request. Each volume's future node reads the
 /// repository first, so a backup that it cannot reach changes nothing.
 /// </summary>
-/// <param name="lines">Receives a sentence for each new volume.</param>
-internal sealed class DataFromRequest(ClusterAccess access, ApiRequest request, List<string> lines)
+internal sealed class DataFromRequest(ClusterAccess access, ApiRequest request)
 {
+    /// <summary>A sentence for each new volume.</summary>
+    private readonly List<string> lines = [];
+
     /// <exception cref="ApiException">The deploy is refused, or no volume can get a backup.</exception>
-    internal async Task<DeployStack> AddAsync(DeployStack deploy)
+    internal async Task<Warned<DeployStack>> AddAsync(DeployStack deploy)
     {
         if (deploy.Spec.DataFrom is not { } source)
-            return deploy;
+            return new(deploy, []);
         Admit(deploy.Name, source);
         deploy = deploy with { Spec = deploy.Spec with { DataFrom = null } };
         var trial = new PlannedRequest(access, request, deploy);
@@ -40,10 +42,10 @@ internal sealed class DataFromRequest(ClusterAccess access, ApiRequest request, 
 
         lines.AddRange(plan.DescribeNodeFiles());
         if (fills.Count == 0)
-            return deploy;
+            return new(deploy, lines);
         lines.Add($"The data has the passwords of {source}, whose variables and secrets are not copied. If a database refuses the login "
             + $"of {deploy.Name}, change the password in that database with \"orch exec\", and deploy again.");
-        return deploy with { Fills = fills };
+        return new(deploy with { Fills = fills }, lines);
     }
 
     private static string ExplainEmpty(DataTarget target, string source) => target.Source switch

@@ -25,7 +25,7 @@ internal static class DependentStops
     /// <summary>The names of the services that stop together, in their order. The removal itself stops all others.</summary>
     internal static List<List<string>> ListWaves(ClusterState state, string stack)
     {
-        var running = state.ServiceIndex.InStack(stack).Where(service => RestartRule.FollowsCompose(service) && Runs(state, service))
+        var running = state.ServiceIndex.InStack(stack).Where(service => RestartRule.HasComposeLifecycle(service) && Runs(state, service))
             .Select(service => service.Spec).ToList();
         var names = running.Select(spec => spec.Name).ToHashSet(StringComparer.Ordinal);
         return StopOrderPlan.Plan(running.FindAll(spec => spec.Orch?.DependsOn.Any(need => names.Contains(need.Service)) == true));

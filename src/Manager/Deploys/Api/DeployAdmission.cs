@@ -17,27 +17,31 @@ namespace Orchestrator.Manager.Deploys.Api;
 /// <summary>The command that a request asks for, with its plan. Nothing has changed yet.</summary>
 internal sealed record AdmittedDeploy(DeployStack Command, PlannedRequest Planned, IReadOnlyList<string> Warnings);
 
-/// <summary>The manager's side of every deploy and of its preview, up to the plan. Each stage returns its value and its warnings.</summary>
+/// <summary>The manager's side of every deploy and of its dry run, up to the plan. Each stage returns its value and its warnings.</summary>
 internal sealed class DeployAdmission(ClusterAccess access, ApiRequest request, LocalNetworkAdoption adoption, PinImage pin)
 {
     private readonly string name = StackApi.Name(request);
+
+    /// <summary>All stages that make the command read this state, also after they have waited for a node or a registry.</summary>
+    private readonly ClusterState state = access.State;
 
     /// <exception cref="ApiException">A stage has refused the deploy.</exception>
     internal async Task<AdmittedDeploy> RunAsync(StackSpec sent)
     {
         // A forgotten --expire comes first: the later stages would advise grants for what a preview drops.
         if (request.Deployer is { } deployer && sent.ExpireAfter is null)
-            ApiUser.Demand(LifetimeRights.RefuseOrdinary(access.State, deployer.Spec, name));
+            ApiUser.Demand(LifetimeRights.RefuseOrdinary(state, deployer.Spec, name));
 
         // The spec: its networks, its mounts, and what it keeps of the deployed stack.
-        var (adopted, ofNetworks) = await AdoptNetworksAsync(sent);
+        var (adopted, ofNetworks) = request.Deployer is null ? await adoption.AddAsync(state, sent, request.Stop) : new(sent, []);
         var (mounts, ofMounts) = await ResolveMountsAsync(adopted);
         var (merged, ofMerge) = MergeWithDeployed(mounts?.Spec ?? adopted);
 
         // The command: what the cluster and the user allow, its images, and the data of its new volumes.
         var (allowed, ofLimits) = await ApplyLimitsAsync(CreateCommand(merged, adopted));
         var (pinned, ofImages) = await PinImagesAsync(allowed);
-        var (filled, ofBackups) = await ChooseBackupsAsync(ReleaseLabelPlan.AddToChanged(access.State, pinned));
+        var labelled = ReleaseLabelPlan.AddToChanged(state, ImpliedSettingsPlan.KeepTasks(state, pinned));
+        var (filled, ofBackups) = await new DataFromRequest(access, request).AddAsync(labelled);
 
         // The plan: a dry run of the command on this manager's newest state.
         var planned = new PlannedRequest(access, request, filled) { Mounts = mounts };
@@ -45,17 +49,17 @@ internal sealed class DeployAdmission(ClusterAccess access, ApiRequest request, 
     }
 
     /// <summary>A client also asks for this stage alone, to learn which files it has to upload.</summary>
-    internal static async Task<MountResolution> ResolveAsync(ClusterAccess access, ApiRequest request, StackSpec spec)
+    internal static async Task<MountResolution> ResolveAsync(ClusterAccess access, ApiRequest request, StackSpec spec, ClusterState state)
     {
         var stack = StackApi.Name(request);
         if (MountResolver.Check(spec) is [_, ..] problems)
             throw ClusterAccess.Refused(new(RefusalKind.Invalid, problems));
-        var tools = new SocketToolPlan(access.State, stack, request.Deployer?.Spec);
-        var groups = new HostGroupPlan(access.State, stack, spec.Paths ?? new(), access.Manager.Self, tools)
+        var tools = new SocketToolPlan(state, stack, request.Deployer?.Spec);
+        var groups = new HostGroupPlan(state, stack, spec.Paths ?? new(), access.Manager.Self, tools)
         {
             Deployer = request.Deployer?.Spec,
         };
-        var resolver = new MountResolver(stack, spec, StackPathAccess.ListMounts(access.State, stack)) { PlanHostGroups = groups.Plan };
+        var resolver = new MountResolver(stack, spec, StackPathAccess.ListMounts(state, stack)) { PlanHostGroups = groups.Plan };
         return resolver.Resolve(resolver.Query is { } query ? await StackPathAccess.AskAsync(access, request, stack, query) : []);
     }
 
@@ -74,29 +78,22 @@ internal sealed class DeployAdmission(ClusterAccess access, ApiRequest request, 
         return own;
     }
 
-    private async Task<(StackSpec, List<string> Warnings)> AdoptNetworksAsync(StackSpec spec)
-    {
-        var warnings = new List<string>();
-        return (request.Deployer is null ? await adoption.AddAsync(access.State, spec, warnings, request.Stop) : spec, warnings);
-    }
-
     /// <returns>Null for a client that has resolved its mounts itself.</returns>
-    private async Task<(MountResolution?, List<string> Warnings)> ResolveMountsAsync(StackSpec spec)
+    private async Task<Warned<MountResolution?>> ResolveMountsAsync(StackSpec spec)
     {
         if (spec.Paths is null)
-            return (null, []);
-        var mounts = await ResolveAsync(access, request, spec);
+            return new(null, []);
+        var mounts = await ResolveAsync(access, request, spec, state);
         if (mounts.Preview.Problems is [_, ..] problems)
             throw ClusterAccess.Refused(new(RefusalKind.Invalid, [.. problems.Select(problem => new Problem("", problem))]));
-        return (mounts, [.. mounts.Warnings, .. MountRecordPlan.WarnOfOtherStacks(access.State, name, mounts, request.Deployer?.Spec)]);
+        return new(mounts, [.. mounts.Warnings, .. MountRecordPlan.WarnOfOtherStacks(state, name, mounts, request.Deployer?.Spec)]);
     }
 
-    private (StackSpec, List<string> Warnings) MergeWithDeployed(StackSpec spec)
+    private Warned<StackSpec> MergeWithDeployed(StackSpec spec)
     {
-        var state = access.State;
-        var warnings = spec.Networks.SelectMany(network => HostRanges.Warn(state, network)).ToList();
+        var ofRanges = spec.Networks.SelectMany(network => HostRanges.Warn(state, network));
         var services = spec.Services.Select(s => ReleaseLabelPlan.KeepStored(state, s))
-            .Select(s => OmittedSettings.Merge(state, ReadinessLabels.CopyToTemplate(s), null, warnings));
+            .Select(s => OmittedSettings.Merge(state, ReadinessLabels.CopyToTemplate(s), stored: null).Value);
 
         // Only a client that knows the setting removes it.
         var isProtected = spec.IsProtected ?? (!request.Flag("plan") && LossPlan.IsProtected(state, name));
@@ -104,7 +101,8 @@ internal sealed class DeployAdmission(ClusterAccess access, ApiRequest request, 
         {
             Services = [.. services], Commit = spec.Commit?.WithSubject(spec.Commit.Subject), IsProtected = isProtected ? true : null,
         };
-        return (ImageReusePlan.Plan(state, name, spec, warnings), warnings);
+        var (reused, ofImages) = ImageReusePlan.Plan(state, name, spec);
+        return new(reused, [.. ofRanges, .. ofImages]);
     }
 
     /// <param name="stated">The spec with the mounts of the file.</param>
@@ -120,37 +118,28 @@ internal sealed class DeployAdmission(ClusterAccess access, ApiRequest request, 
         ClusterVolumeIds = [.. spec.ClusterVolumes.Select(_ => ClusterAccess.NewId())],
         Registries = Credentials(request, spec), Skipped = request.Queries("skipped"), Disabled = request.Queries("disabled"),
         Unawaited = request.Queries("skipped"),
-        UpdatedLast = MountRecordPlan.ListUpdatedLast(access.State, name, stated, stated.Paths?.ImpliedDependencies ?? []),
+        UpdatedLast = MountRecordPlan.ListUpdatedLast(state, name, stated, stated.Paths?.ImpliedDependencies ?? []),
         UserId = request.User?.User.Id, // dry runs check the user's rights too
         HoldsDependents = request.Flag("steps"), IsExclusive = request.Flag("exclusive"),
         Monitor = WatchApi.ReadDuration(request, "monitor"), Waited = WatchApi.ReadDuration(request, "waited"),
     };
 
-    private async Task<(DeployStack, List<string> Warnings)> ApplyLimitsAsync(DeployStack deploy)
+    private async Task<Warned<DeployStack>> ApplyLimitsAsync(DeployStack deploy)
     {
-        var warnings = new List<string>();
-        deploy = FixedAddressAdmission.RemoveUnusable(access.State, deploy, warnings);
-        await LeftoverCheck.RequireNoneAsync(access, deploy, request.Stop);
-        if (request.Deployer is { } deployer)
-            deploy = new DeployerSpecPlan(access.State, deployer.Spec, warnings).Adjust(deploy);
-        return (deploy, warnings);
+        var (usable, ofAddresses) = FixedAddressAdmission.RemoveUnusable(state, deploy);
+        await LeftoverCheck.RequireNoneAsync(access, state, usable, request.Stop);
+        var (allowed, ofUser) = request.Deployer is { } user ? new DeployerSpecPlan(state, user.Spec).Adjust(usable) : new(usable, []);
+        return new(allowed, [.. ofAddresses, .. ofUser]);
     }
 
-    private async Task<(DeployStack, List<string> Warnings)> PinImagesAsync(DeployStack deploy)
+    private async Task<Warned<DeployStack>> PinImagesAsync(DeployStack deploy)
     {
-        var (state, warnings) = (access.State, new List<string>());
-        var tags = new TagResolver(state, new PullLogins(request).AddTo(pin), warnings)
+        var tags = new TagResolver(state, new PullLogins(request).AddTo(pin))
         {
             Skipped = request.Queries("unresolved"), Deployer = request.Deployer?.Spec,
         };
         var judged = request.Deployer?.Spec ?? VariablePolicy.ListAuthors(state, deploy).FirstOrDefault();
-        var pinned = await tags.ResolveAsync(deploy, request.Stop);
-        return (pinned with { OwnImages = await OwnImages.FindAsync(state, judged, pinned.Spec.Services, pin, request.Stop) }, warnings);
-    }
-
-    private async Task<(DeployStack, List<string> Warnings)> ChooseBackupsAsync(DeployStack deploy)
-    {
-        var lines = new List<string>();
-        return (await new DataFromRequest(access, request, lines).AddAsync(deploy), lines);
+        var (pinned, warnings) = await tags.ResolveAsync(deploy, request.Stop);
+        return new(pinned with { OwnImages = await OwnImages.FindAsync(state, judged, pinned.Spec.Services, pin, request.Stop) }, warnings);
     }
 }

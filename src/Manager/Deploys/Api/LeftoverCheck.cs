@@ -14,9 +14,9 @@ namespace Orchestrator.Manager.Deploys.Api;
 internal static class LeftoverCheck
 {
     /// <exception cref="ApiException">409: a node has data of the former stack, or may have.</exception>
-    internal static async Task RequireNoneAsync(ClusterAccess access, DeployStack deploy, CancellationToken stop)
+    internal static async Task RequireNoneAsync(ClusterAccess access, ClusterState state, DeployStack deploy, CancellationToken stop)
     {
-        var (state, stack) = (access.State, deploy.Name);
+        var stack = deploy.Name;
         if (deploy.Spec.ExpireAfter is null || StackLifetime.IsPreview(state, stack) || StackNames.HasServices(state, stack))
             return;
         if (access.Manager.NodeVolumes is not { } nodes || LifetimeSteps.ListOwnedNames(state, stack) is not [_, ..] names)

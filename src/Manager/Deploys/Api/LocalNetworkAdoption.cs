@@ -18,10 +18,10 @@ internal sealed class LocalNetworkAdoption(IHostNetworks host)
 
     /// <summary>Adds such networks to the request. Nothing is changed yet.</summary>
     /// <exception cref="ApiException">A container runs on one of them.</exception>
-    internal async Task<StackSpec> AddAsync(ClusterState state, StackSpec spec, List<string> warnings, CancellationToken stop)
+    internal async Task<Warned<StackSpec>> AddAsync(ClusterState state, StackSpec spec, CancellationToken stop)
     {
         if (!ComposeNetworks.AreUsedBy(spec))
-            return spec;
+            return new(spec, []);
         var missing = spec.Services.SelectMany(service => service.TaskTemplate.Networks, (_, attached) => attached.Target)
             .Except(spec.Networks.Select(network => network.Name), StringComparer.Ordinal)
             .Where(name => state.NetworkNamed(name) is null && !PredefinedNetworks.IsReserved(name)).ToList();
@@ -36,10 +36,11 @@ internal sealed class LocalNetworkAdoption(IHostNetworks host)
             }
 
             adopted.Add((network.Id, Describe(network)));
-            warnings.Add($"network {network.Name} of this host becomes a network of the cluster");
         }
 
-        return spec with { Networks = [.. spec.Networks, .. adopted.Select(one => ForCluster(one.Spec))] };
+        return new(
+            spec with { Networks = [.. spec.Networks, .. adopted.Select(one => ForCluster(one.Spec))] },
+            [.. adopted.Select(one => $"network {one.Spec.Name} of this host becomes a network of the cluster")]);
     }
 
     /// <summary>The host's networks go first, because their successors may need their subnets. A refused deploy puts them back.</summary>

@@ -60,6 +60,21 @@ internal sealed class PlannedRequest
 
     internal IEnumerable<string> Warnings => decision.ListWarnings().Concat(ofMounts);
 
+    /// <summary>The lines and warnings that describe a deploy's file, and not an event. The next deploy does not repeat them.</summary>
+    private List<string> Standing => field ??= DryRun is null
+        ? []
+        : [.. Mounts?.Lines ?? [], .. Mounts?.Warnings ?? [], .. new EndedServicePlan(Before, DryRun.State, command).ListCompleted()];
+
+    internal StackReply WithoutKnownNotices(StackReply reply)
+    {
+        var known = InputRecordPlan.ListKnown(Before, Stack, Standing);
+        return reply with
+        {
+            Warnings = [.. reply.Warnings.Where(warning => !known.Contains(warning))],
+            Plan = reply.Plan is { } plan ? plan with { Mounts = [.. plan.Mounts.Where(line => !known.Contains(line))] } : null,
+        };
+    }
+
     /// <summary>Makes the checks of the change itself, without the question to a person.</summary>
     /// <exception cref="ApiException">The change would be refused.</exception>
     internal async Task<Applied> PreviewAsync()
@@ -105,7 +120,7 @@ internal sealed class PlannedRequest
     internal ChangeEffects? ListEffects()
     {
         var effects = decision.ListEffects();
-        if (DryRun is not null && InputRecordPlan.Plan(Before, DryRun.State, command) is { } inputs)
+        if (DryRun is not null && InputRecordPlan.Plan(Before, DryRun.State, command, Standing) is { } inputs)
             effects = (effects ?? new()) with { Inputs = inputs };
         if (DryRun is not null && command is DeployStack deploy && KeptTextPlan.Plan(Before, DryRun.State, deploy) is { } text)
             effects = (effects ?? new()) with { Text = text };

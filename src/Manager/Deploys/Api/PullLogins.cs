@@ -14,17 +14,17 @@ internal sealed class PullLogins(ApiRequest request)
     /// <summary>Resolves the tag of a service that has no login with the user's one.</summary>
     internal PinImage AddTo(PinImage pin) => (image, login, stop) => pin(image, login.IsEmpty ? Find(image) ?? login : login, stop);
 
-    /// <summary>Pulls the images that the cluster lacks, if it admits the change. True: it has pulled, so the plan is old.</summary>
+    /// <summary>Pulls the images that the cluster lacks, if it admits the change. After a pull the plan is old.</summary>
     /// <remarks>A client that disconnects ends the request here: its change must not be stored minutes later.</remarks>
-    internal async Task<bool> PullAsync(
-        ClusterAccess access, PlannedRequest planned, IReadOnlyList<ServiceSpec> specs, List<string> warnings)
+    internal async Task<(bool HasPulled, IReadOnlyList<string> Warnings)> PullAsync(
+        ClusterAccess access, PlannedRequest planned, IReadOnlyList<ServiceSpec> specs)
     {
         if (planned.DryRun is null || byRegistry.Count == 0)
-            return false;
+            return (false, []);
         var hasPulled = false;
         using var ends = CancellationTokenSource.CreateLinkedTokenSource(request.Stop, request.Http.RequestAborted);
-        warnings.AddRange(await access.Manager.PullImages(new(specs, Find, AdmitAsync), ends.Token));
-        return hasPulled;
+        var warnings = await access.Manager.PullImages(new(specs, Find, AdmitAsync), ends.Token);
+        return (hasPulled, [.. warnings]);
 
         Task AdmitAsync()
         {

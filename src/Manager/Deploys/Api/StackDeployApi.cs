@@ -27,18 +27,20 @@ internal sealed class StackDeployApi(ClusterAccess access, IHostNetworks host, P
 
     private async Task DeployAsync(ApiRequest request)
     {
-        var adoption = new LocalNetworkAdoption(host);
-        var admitted = await new DeployAdmission(access, request, adoption, pin).RunAsync(await ReadSpecAsync(request));
+        var (spec, adoption) = (await ReadSpecAsync(request), new LocalNetworkAdoption(host));
+        var admitted = await new DeployAdmission(access, request, adoption, pin).RunAsync(spec);
         var pulled = await PullAsync(request, admitted);
         var reply = await CommitAsync(request, pulled, adoption);
-        await request.ReplyAsync(await CompleteAsync(request, pulled, reply));
+        await request.ReplyAsync(pulled.Planned.WithoutKnownNotices(await CompleteAsync(request, pulled, reply)));
     }
 
     /// <summary>Lets the nodes pull with the request's credentials. A pull takes time, so the deploy is then planned again.</summary>
     private async Task<AdmittedDeploy> PullAsync(ApiRequest request, AdmittedDeploy admitted)
     {
-        var (deploy, planned, warnings) = (admitted.Command, admitted.Planned, admitted.Warnings.ToList());
-        if (!await new PullLogins(request).PullAsync(access, planned, deploy.Spec.Services, warnings))
+        var (deploy, planned, _) = admitted;
+        var (hasPulled, ofPulls) = await new PullLogins(request).PullAsync(access, planned, deploy.Spec.Services);
+        List<string> warnings = [.. admitted.Warnings, .. ofPulls];
+        if (!hasPulled)
             return admitted with { Warnings = warnings };
         deploy = deploy with { At = access.Now };
         return new(deploy, new(access, request, deploy) { Mounts = planned.Mounts }, warnings);
@@ -88,7 +90,8 @@ internal sealed class StackDeployApi(ClusterAccess access, IHostNetworks host, P
     /// <summary>Returns what a deploy of the same body would change, or refuses it with the same message. Nothing is changed.</summary>
     private async Task PreviewAsync(ApiRequest request)
     {
-        var (deploy, planned, warnings) = await new DeployAdmission(access, request, new(host), pin).RunAsync(await ReadSpecAsync(request));
+        var spec = await ReadSpecAsync(request);
+        var (deploy, planned, warnings) = await new DeployAdmission(access, request, new(host), pin).RunAsync(spec);
         var dryRun = await planned.PreviewAsync();
         var ofRoutes = RouteWarnings.Find(dryRun.State, deploy.Spec.Services.Select(service => service.Name));
         await request.ReplyAsync(new StackPreview
@@ -103,7 +106,7 @@ internal sealed class StackDeployApi(ClusterAccess access, IHostNetworks host, P
     }
 
     private async Task PreviewMountsAsync(ApiRequest request) =>
-        await request.ReplyAsync((await DeployAdmission.ResolveAsync(access, request, await ReadSpecAsync(request))).Preview);
+        await request.ReplyAsync((await DeployAdmission.ResolveAsync(access, request, await ReadSpecAsync(request), access.State)).Preview);
 
     private async Task<StackSpec> ReadSpecAsync(ApiRequest request)
     {

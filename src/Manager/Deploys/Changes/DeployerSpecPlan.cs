@@ -9,14 +9,16 @@ using Orchestrator.Shared.Model.Users;
 namespace Orchestrator.Manager.Deploys.Changes;
 
 /// <summary>Completes a deployer's specs so that a service that the request leaves alone stays exactly as it is.</summary>
-/// <param name="warnings">Receives one for each service that keeps its image, or its own namespaces.</param>
-internal sealed class DeployerSpecPlan(ClusterState state, UserSpec user, List<string> warnings)
+internal sealed class DeployerSpecPlan(ClusterState state, UserSpec user)
 {
     private readonly DeployerScope scope = new(state, user);
 
-    internal UpdateService Adjust(UpdateService update) => Adjust([update.Spec], specs => update with { Spec = specs[0] });
+    /// <summary>One for each service that keeps its image, or its own namespaces.</summary>
+    private readonly List<string> warnings = [];
 
-    internal DeployStack Adjust(DeployStack deploy) =>
+    internal Warned<UpdateService> Adjust(UpdateService update) => Adjust([update.Spec], specs => update with { Spec = specs[0] });
+
+    internal Warned<DeployStack> Adjust(DeployStack deploy) =>
         Adjust([.. deploy.Spec.Services.Select(KeepNamespaces)], specs => deploy with { Spec = deploy.Spec with { Services = specs } });
 
     /// <summary>
@@ -34,13 +36,13 @@ internal sealed class DeployerSpecPlan(ClusterState state, UserSpec user, List<s
     }
 
     /// <summary>The user's constraints go only into the services that change: they would restart and move the others.</summary>
-    private T Adjust<T>(IReadOnlyList<ServiceSpec> sent, Func<List<ServiceSpec>, T> build) where T : Command
+    private Warned<T> Adjust<T>(IReadOnlyList<ServiceSpec> sent, Func<List<ServiceSpec>, T> build) where T : Command
     {
         var specs = sent.Select(KeepImage).ToList();
         if (user.Constraints is not { Count: > 0 })
-            return build(specs);
+            return new(build(specs), warnings);
         var next = CommandApplier.DryRun(state, build(specs) with { UserId = null });
-        return build(specs.ConvertAll(spec => IsUnchanged(spec, next) ? spec : UserConstraints.AddTo(spec, user)));
+        return new(build(specs.ConvertAll(spec => IsUnchanged(spec, next) ? spec : UserConstraints.AddTo(spec, user))), warnings);
     }
 
     private bool IsUnchanged(ServiceSpec spec, Applied next) => next.Outcome.Refusal is null

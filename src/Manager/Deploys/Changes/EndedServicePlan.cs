@@ -25,7 +25,9 @@ internal sealed class EndedServicePlan(ClusterState before, ClusterState after, 
            select service.Spec.Name,
     ];
 
-    internal IEnumerable<string> ListNotices()
+    internal IEnumerable<string> ListNotices() => ListCompleted().Concat(services.Where(StaysStopped).Select(DescribeStopped));
+
+    internal IEnumerable<string> ListCompleted()
     {
         var completed = services.Where(service => service.Spec.Orch?.RunsAtEveryDeploy is null)
             .Where(service => new EndedTasks(after, service).HasCompleted).Select(service => service.Spec.Name);
@@ -38,13 +40,11 @@ internal sealed class EndedServicePlan(ClusterState before, ClusterState after, 
                 : $"Completed, and not run again: {names}. If a service must run at every deploy, "
                     + $"give it {Key(ComposeNames.EveryDeploy)}; {Key(ComposeNames.OnChange)} silences this line";
         }
-
-        foreach (var name in services.Where(StaysStopped).Select(service => service.Spec.Name))
-        {
-            yield return $"WARNING: {name} stays stopped, because a client has stopped its container. To replace it now: "
-                + $"orch service restart {ShellQuoting.Quote(name)}. With \"x-orch: {{dialect: swarm}}\", every such stop replaces it";
-        }
     }
+
+    private static string DescribeStopped(Service service) =>
+        $"WARNING: {service.Spec.Name} stays stopped, because a client has stopped its container. To replace it now: "
+        + $"orch service restart {ShellQuoting.Quote(service.Spec.Name)}. With \"x-orch: {{dialect: swarm}}\", every such stop replaces it";
 
     private static string Key(string run) => $"\"x-orch: {{run: {run}}}\"";
 

@@ -16,12 +16,12 @@ namespace Orchestrator.Manager.Deploys.Changes;
 
 /// <summary>
 /// Gives one node to the services of a Compose file that assume one host: those that use the host itself, and those that a tool of another
-/// stack has to find. A deployed service joins a group only with the change that calls for it, or if the file states its dialect.
+/// stack has to find.
 /// </summary>
 /// <param name="server">The node that has received the deploy. Under Compose, the stack would run there.</param>
 internal sealed class HostGroupPlan(ClusterState state, string stack, StackPaths paths, NodeId server, SocketToolPlan tools)
 {
-    internal const string DialectKey = "\"x-orch: {dialect: compose}\"";
+    private const string DialectKey = "\"x-orch: {dialect: compose}\"";
     private const string WayOut = "a service with deploy.placement is placed independently";
 
     /// <summary>Its constraints are added to the services later, and may exclude the server.</summary>
@@ -29,7 +29,7 @@ internal sealed class HostGroupPlan(ClusterState state, string stack, StackPaths
 
     internal GroupedServices Plan(List<ServiceSpec> services)
     {
-        if (paths.Dialect != Dialect.Compose.Name)
+        if (Dialect.Find(paths.Dialect) is not { AssumesOneHost: true })
             return new(services, [], []);
         List<GroupedServices> steps = [JoinServer(services)];
         foreach (var tool in tools.Tools)
@@ -67,7 +67,7 @@ internal sealed class HostGroupPlan(ClusterState state, string stack, StackPaths
 
         // Tools on one network have joined the group of the first, so that group serves for all.
         if (PlacementGroup.ListMovable(tool).MaxBy(ofTool => ofTool.IsExternal) is not { Name: var name })
-            return Warn($"give both the same placement, or deploy stack {toolStack} and then this one with {DialectKey}");
+            return Warn($"give both the same placement, or deploy stack {toolStack} with {DialectKey}, and then this one");
         if (!tools.MayJoin(name) && services.TrueForAll(service => FindDeployedGroup(service, name) is null))
             return Warn($"for each of its deployers, run \"orch user update NAME --grant-add volume:{name}\"");
         return Join(services, PlacementGroup.CreateExternal(name), service => tools.ShareNetwork(service, tool), risk, added =>
@@ -86,21 +86,20 @@ internal sealed class HostGroupPlan(ClusterState state, string stack, StackPaths
         foreach (var peers in ServiceGroups.Connect(services.Where(service => !service.Mode.IsGlobal), ServiceGroups.VolumesOf))
         {
             var reasons = peers.Where(needs).Where(service => !HasPlacement(service) && FindGroup(service, group.Name) is null)
-                .ToLookup(service => FindReasonAgainst(service, peers, group, needs));
+                .ToLookup(service => FindReasonAgainst(service, peers, group));
             foreach (var same in reasons.Where(same => same.Key is not null))
                 warnings.AddRange(same.Select(service => $"{service.Name} {risk}, because {same.Key}"));
             if (!reasons[null].Any())
                 continue;
             added.AddRange(reasons[null].Where(service => FindDeployedGroup(service, group.Name) is null).Select(service => service.Name));
-            var followers = peers.Where(IsSingle).Where(one => FindDeployed(one) is null || FindDeployedGroup(one, group.Name) is not null);
-            members.UnionWith(reasons[null].Concat(followers).Select(service => service.Name));
+            members.UnionWith(reasons[null].Concat(peers.Where(IsSingle)).Select(service => service.Name));
         }
 
         var grouped = services.ConvertAll(service => members.Contains(service.Name) ? group.Add(service) : service);
         return new(grouped, added.Count > 0 ? [describe(string.Join(", ", added))] : [], warnings);
     }
 
-    private string? FindReasonAgainst(ServiceSpec service, List<ServiceSpec> peers, PlacementGroup group, Func<ServiceSpec, bool> needs)
+    private string? FindReasonAgainst(ServiceSpec service, List<ServiceSpec> peers, PlacementGroup group)
     {
         const string Advice = "choose its node with deploy.placement";
         if (!IsSingle(service))
@@ -111,12 +110,7 @@ internal sealed class HostGroupPlan(ClusterState state, string stack, StackPaths
         // A group waits for its lost node if any member has data without a copy.
         if (peers.Exists(peer => HasCopies(peer.TaskTemplate, group)))
             return $"it fails over with its volumes: {Advice}";
-        if (FindDeployedGroup(service, group.Name) is not null)
-            return null;
-        if (peers.Exists(Reserves))
-            return $"reservations decide its node: {Advice}";
-        var isUnchanged = FindDeployed(service) is { } deployed && needs(deployed);
-        return isUnchanged && !paths.IsDialectStated ? $"a deployed service is moved only if its file has the line {DialectKey}" : null;
+        return peers.Exists(Reserves) ? $"reservations decide its node: {Advice}" : null;
     }
 
     /// <summary>The stack's defaults cover all members of its own group, but not those of another stack.</summary>

@@ -23,10 +23,11 @@ internal static partial class InputRecordPlan
     {
         var (record, digests) = (Read(state, stack), ListDigests(state, stack));
         var items = record.Fields.Count > 0 ? StackHistory.ReadItems(state, stack) : [];
+        var answers = record.Answers?.Where(answer => !KnownNotices.IsKey(answer.Key) || !HasFailed(state, stack)).ToDictionary();
         return new()
         {
             Files = ListFiles(state, stack), Supplied = record.Supplied, Services = record.Services,
-            Answers = record.Answers, HasAnswers = KeepsAnswers(state) ? true : null,
+            Answers = answers, HasAnswers = KeepsAnswers(state) ? true : null,
 
             // No response has a hash of a secret's data.
             Fields = [.. Find(state, new(record.Fields), items)
@@ -38,7 +39,8 @@ internal static partial class InputRecordPlan
 
     /// <summary>Null if the record stays as it is.</summary>
     /// <param name="after">The state after the command's dry run.</param>
-    internal static StackInputs? Plan(ClusterState before, ClusterState after, Command command)
+    /// <param name="notices">The manager's <see cref="KnownNotices"/>.</param>
+    internal static StackInputs? Plan(ClusterState before, ClusterState after, Command command, IEnumerable<string> notices)
     {
         if (((command as DeployStack)?.Name ?? (command as RestoreStack)?.Name) is not { } stack)
             return null;
@@ -58,7 +60,8 @@ internal static partial class InputRecordPlan
         if (KeepsAnswers(before))
         {
             var local = (stated?.LocalFields ?? []).Concat(record.LocalFields ?? []).ToList();
-            next = WithAnswers(next, stated) with { LocalFields = local.Count == 0 ? null : NullIfEmpty(ListKept(new(local))) };
+            var answered = stated is null ? null : KnownNotices.AddTo(stated, notices);
+            next = WithAnswers(next, answered) with { LocalFields = local.Count == 0 ? null : NullIfEmpty(ListKept(new(local))) };
         }
 
         if (stated is { Files.Count: > 0 })
@@ -86,6 +89,10 @@ internal static partial class InputRecordPlan
             .Where(file => !added.Contains(WithoutVersion(file)))
             .Select(file => ProblemTypes.FileDropped.On(new(ProblemSubject.StackKind, stack, stack, stack), ("part", file)));
     }
+
+    /// <summary>Those of the notices that the stack's last deploy has printed too.</summary>
+    internal static List<string> ListKnown(ClusterState state, string stack, IEnumerable<string> notices) =>
+        HasFailed(state, stack) ? [] : [.. notices.Where(notice => KnownNotices.Contains(Read(state, stack), notice))];
 
     private static bool KeepsAnswers(ClusterState state) => ApplyRules.IsInForce(state, ClusterCapabilities.Questions);
 
@@ -122,9 +129,10 @@ internal static partial class InputRecordPlan
 
     /// <summary>A file that only a failed deploy has added may be its cause, so the next deploy may leave it out.</summary>
     private static IReadOnlyList<string> ListFiles(ClusterState state, string stack) =>
-        state.Deploys.GetValueOrDefault(stack)?.Status is { HasEnded: true, HasSucceeded: false, IsRollback: false }
-            ? Read(state, stack).FormerFiles
-            : Read(state, stack).Files;
+        HasFailed(state, stack) ? Read(state, stack).FormerFiles : Read(state, stack).Files;
+
+    private static bool HasFailed(ClusterState state, string stack) =>
+        state.Deploys.GetValueOrDefault(stack)?.Status is { HasEnded: true, HasSucceeded: false, IsRollback: false };
 
     private static IEnumerable<VariableField> Find(ClusterState state, FieldIndex index, IEnumerable<StackItem> items)
     {

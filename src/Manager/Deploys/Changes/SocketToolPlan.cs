@@ -17,7 +17,8 @@ internal sealed class SocketToolPlan(ClusterState state, string stack, UserSpec?
     private List<ServiceSpec> Others => field ??=
     [
         .. from service in state.Services.Values
-           where !service.PendingDelete && !StackSteps.InStack(service.Spec.Labels, stack) && Dialect.IsCompose(service.Spec.Labels)
+           where !service.PendingDelete && !StackSteps.InStack(service.Spec.Labels, stack)
+           where Dialect.Of(service.Spec.Labels).AssumesOneHost
            orderby service.CreatedAt
            select service.Spec,
     ];
@@ -44,10 +45,8 @@ internal sealed class SocketToolPlan(ClusterState state, string stack, UserSpec?
         {
             var groups = PlacementGroup.ListMovable(tool).Select(group => group.Name).ToList();
             if (Others.Exists(other => IsVisible(other) && !PlacementGroup.ListMovable(other).Any(group => groups.Contains(group.Name))))
-            {
                 yield return $"{tool.Name} {Limit}. If it has to find a service of another stack, give the two a common network, and "
-                    + $"deploy that stack with {HostGroupPlan.DialectKey}";
-            }
+                    + "deploy that stack again";
         }
     }
 

@@ -28,7 +28,7 @@ internal sealed class EndedTasks(ClusterState state, Service service)
 
     private IEnumerable<IReadOnlyList<ServiceTask>> ListSlots()
     {
-        var isStartedByDeploys = RestartRule.FollowsCompose(service) || service.Spec.Orch is { RunsAtEveryDeploy: true };
+        var isStartedByDeploys = RestartRule.HasComposeLifecycle(service) || service.Spec.Orch is { RunsAtEveryDeploy: true };
         if (!isStartedByDeploys || Migrations.Includes(state, service))
             return [];
         return from id in state.Tasks.IndexFor(service.Id).Slots.Keys

@@ -16,7 +16,7 @@ internal sealed record ComposeNaming(bool IsCompose, string? FirstReplica, bool 
     /// <param name="backends">Without any, the name has the virtual address: a task stops only when no name leads to it.</param>
     internal static ComposeNaming From(Service? service, int backends)
     {
-        if (service is not { Spec: var spec } || !Dialect.IsCompose(spec.Labels))
+        if (service is not { Spec: var spec } || !Dialect.Of(spec.Labels).HasComposeNames)
             return None;
         var withFixed = spec.TaskTemplate.Networks.Where(network => backends > 0 && KeptAddresses.HasFixed(network));
         return new(

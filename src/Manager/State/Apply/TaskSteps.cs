@@ -179,9 +179,11 @@ internal static class TaskSteps
                 if (draft.FindTask(update.TaskId) is not { } task || task.NodeId != report.NodeId
                     || task.Status.State.IsTerminal() || update.Status.State < task.Status.State || task.Status.State < TaskState.Assigned)
                     continue;
+                var status = Merge(draft, task.Status, update.Status);
+                var isRecycled = status.State == TaskState.Complete && RecycleRule.Restarts(draft, task, status);
                 draft.Put(task, task with
                 {
-                    Status = TaskCompaction.Compact(Merge(draft, task.Status, update.Status)),
+                    Status = TaskCompaction.Compact(isRecycled ? status with { IsRecycled = true } : status),
                     RunningSince = task.RunningSince ?? (update.Status.State == TaskState.Running ? draft.At : null),
                 });
             }
@@ -201,6 +203,7 @@ internal static class TaskSteps
             AwaitsListener = reported.AwaitsListener && draft.Has(ApplyChanges.ListenerStatus),
             NotReady = reported.NotReady && draft.Has(ApplyChanges.ReadinessChecks),
             IsPaused = reported.IsPaused && draft.Has(ClusterCapabilities.PausedTasks),
+            IsRecycled = false,
             CleanStart = draft.Has(ApplyChanges.ReplicaIdentity) ? reported.CleanStart ?? stored.CleanStart : null,
             OomKills = draft.Has(ApplyChanges.OomKills) ? Math.Max(reported.OomKills, stored.OomKills) : 0,
             PortMismatch = draft.Has(ApplyChanges.PortMismatches) ? reported.PortMismatch : null,

@@ -11,15 +11,15 @@ namespace Orchestrator.Manager.State.Networking;
 /// <remarks>Apply depends on the results, so a change here needs a capability.</remarks>
 internal static class ComposeNetworks
 {
-    internal static bool AreUsedBy(StackSpec stack) => stack.Services.Any(service => Dialect.IsCompose(service.Labels));
+    internal static bool AreUsedBy(StackSpec stack) => stack.Services.Any(service => Dialect.Of(service.Labels).HasOpenNetworks);
 
-    internal static bool Contains(ClusterState state, Network network) => Dialect.IsCompose(network.Labels)
+    internal static bool Contains(ClusterState state, Network network) => Dialect.Of(network.Labels).HasOpenNetworks
         || (StackNames.FromLabels(network.Labels) is { } stack
-            && state.ServiceIndex.InStack(stack).Any(service => Dialect.IsCompose(service.Spec.Labels)));
+            && state.ServiceIndex.InStack(stack).Any(service => Dialect.Of(service.Spec.Labels).HasOpenNetworks));
 
     /// <summary>Only the network's own label counts, because a change would make the nodes create its tunnels again.</summary>
     internal static bool Floods(Network network) =>
-        Dialect.IsCompose(network.Labels) && !network.Options.ContainsKey(NetworkSwitch.Multicast.Option);
+        Dialect.Of(network.Labels).HasOpenNetworks && !network.Options.ContainsKey(NetworkSwitch.Multicast.Option);
 
     /// <summary>Whether the deploy gives a network of its own stack another subnet.</summary>
     internal static bool IsReplaced(DeployStack deploy, Network existing, NetworkCreateRequest wanted) =>

@@ -25,13 +25,14 @@ internal static class FixedAddressAdmission
     }
 
     /// <summary>
-    /// Removes the addresses that the stack's services cannot have, and adds a warning for each. Older releases deployed such files.
+    /// Removes the addresses that the stack's services cannot have, with a warning for each. Older releases deployed such files.
     /// </summary>
-    internal static DeployStack RemoveUnusable(ClusterState state, DeployStack deploy, List<string> warnings)
+    internal static Warned<DeployStack> RemoveUnusable(ClusterState state, DeployStack deploy)
     {
         if (!deploy.Spec.Services.Any(s => KeptAddresses.HasFixed(s.TaskTemplate))
             || CommandApplier.DryRun(state, deploy) is not { Outcome.Refusal: null, State: var after })
-            return deploy;
+            return new(deploy, []);
+        var warnings = new List<string>();
         var (services, removed) = (deploy.Spec.Services.ToArray(), new HashSet<(ServiceId, NetworkId, AddressFamily)>());
 
         // Of two services that ask for one address, the first one gets it.
@@ -46,7 +47,7 @@ internal static class FixedAddressAdmission
             }
         }
 
-        return deploy with { Spec = deploy.Spec with { Services = services } };
+        return new(deploy with { Spec = deploy.Spec with { Services = services } }, warnings);
     }
 
     /// <param name="removed">The requests that were given up, which hold no address.</param>

@@ -134,7 +134,7 @@ internal sealed record ServiceTasks
         if (slot is not [.., var newest])
             return;
         ref var template = ref templates[Find(templates, newest)];
-        var completed = newest.Status.State == TaskState.Complete ? sign : 0;
+        var completed = newest.Status is { State: TaskState.Complete, IsRecycled: false } ? sign : 0;
         var done = Completion.IsDone(newest) && !slot.Any(static t => t.IsLive) ? sign : 0;
         template = template with
         {

@@ -66,7 +66,7 @@ internal static class ComposeContainerNames
     internal static string? FindStated(Service? service) => service?.Spec.Labels.GetValueOrDefault(ComposeRules.ContainerNameLabel);
 
     private static bool HaveChanged(Service? before, Service? after) => before is null || after is null
-        || FindStated(before) != FindStated(after) || Dialect.IsCompose(before.Spec.Labels) != Dialect.IsCompose(after.Spec.Labels);
+        || FindStated(before) != FindStated(after) || Dialect.Of(before.Spec.Labels) != Dialect.Of(after.Spec.Labels);
 
     private static bool IsTaken(ClusterState state, Service service, string name) => ListHolders(state, service, name).Any();
 

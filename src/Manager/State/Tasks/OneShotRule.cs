@@ -14,7 +14,7 @@ namespace Orchestrator.Manager.State.Tasks;
 internal static class OneShotRule
 {
     /// <summary>A program that has run for longer counts as a worker.</summary>
-    private static readonly TimeSpan MaxRunTime = TimeSpan.FromMinutes(5);
+    internal static readonly TimeSpan MaxRunTime = TimeSpan.FromMinutes(5);
 
     /// <summary>A deploy that changes nothing may end before the control loop has made the tasks that it starts.</summary>
     private static readonly TimeSpan CreationLag = TimeSpan.FromSeconds(5);
@@ -32,8 +32,7 @@ internal static class OneShotRule
             return false;
         var isOfDeploy = slot.Any(t => ReferenceEquals(t.Spec, task.Spec) && !(t.CreatedAt > deploy.Status.EndedAt + CreationLag));
         var hasFullHistory = (task.EarlierFailures?.Count ?? 0) < slot.Count;
-        var hadItsPeers = ServiceDependencies.List(state, service)
-            .All(peer => ServiceDependencies.FindReadyTime(state, peer) <= (task.RunningSince ?? task.UpdatedAt));
+        var hadItsPeers = ServiceDependencies.WereReady(state, service, task.RunningSince ?? task.UpdatedAt);
         return isOfDeploy && hasFullHistory && hadItsPeers && ArePortsObserved(task);
     }
 
@@ -42,13 +41,17 @@ internal static class OneShotRule
         !task.IsLive && IsCandidate(service, task, slot);
 
     private static bool IsCandidate(Service service, ServiceTask task, IReadOnlyList<ServiceTask> slot) =>
-        task is { Status.State: TaskState.Failed, Slot: > 0 } && slot[^1].Id == task.Id && slot.All(IsShortRun) && AppliesTo(service);
+        task is { Status.State: TaskState.Failed, Slot: > 0 } && slot[^1].Id == task.Id && AppliesTo(service) && slot.All(IsShortRun)
+        && slot.Where(other => ReferenceEquals(other.Spec, task.Spec)).All(HasExited);
 
     internal static bool AppliesTo(Service service) => ComposeRules.Has(service.Spec.Labels, ComposeRules.OneShot)
-        && RestartRule.FollowsCompose(service) && !Completion.DescribesServer(service.Spec);
+        && !service.Spec.Mode.IsJob && Dialect.Of(service.Spec.Labels).HasComposeLifecycle && !Completion.DescribesServer(service.Spec);
 
-    private static bool IsShortRun(ServiceTask task) => task.Status.Listens.Count == 0 && task.RunTime < MaxRunTime && task.Status is
-        { State: TaskState.Complete }
+    /// <summary>An earlier version that has listened or kept running shows a server too.</summary>
+    private static bool IsShortRun(ServiceTask task) => task.Status.Listens.Count == 0 && task.RunTime < MaxRunTime;
+
+    private static bool HasExited(ServiceTask task) => task.Status is
+        { State: TaskState.Complete, IsRecycled: false }
         or { Cause: nameof(ProblemTypes.TaskExited), OomKills: 0, ContainerStatus.ExitCode: < FirstSignalCode or > LastSignalCode };
 
     private static bool ArePortsObserved(ServiceTask task) =>

@@ -37,8 +37,8 @@ internal static class RestartRule
         task.Status is { State: TaskState.Failed, Cause: nameof(ProblemTypes.TaskNodeOutOfMemory) };
 
     /// <summary>The service restarts, moves and waits by Compose's rules. Jobs and migrations have their own in both dialects.</summary>
-    internal static bool FollowsCompose(Service service) =>
-        service is { Spec.Mode.IsJob: false, Migration: null } && Dialect.IsCompose(service.Spec.Labels);
+    internal static bool HasComposeLifecycle(Service service) =>
+        service is { Spec.Mode.IsJob: false, Migration: null } && Dialect.Of(service.Spec.Labels).HasComposeLifecycle;
 
     /// <summary>A scheduled or requested run repeats a task only within a limit. Without one, a failing run would never end.</summary>
     internal static bool HasSingleAttempt(ServiceTask task) => task is { Run: > 0, Spec.RestartPolicy: null or { MaxAttempts: null or 0 } };
@@ -47,7 +47,7 @@ internal static class RestartRule
     /// <param name="slot">All tasks of the slot, oldest first.</param>
     internal static bool WantsAnother(Service service, ServiceTask task, IReadOnlyList<ServiceTask> slot)
     {
-        if (task.Status.RangeTaken || ((WasInterrupted(task) || IsFirstShortage(task)) && FollowsCompose(service)))
+        if (task.Status.RangeTaken || ((WasInterrupted(task) || IsFirstShortage(task)) && HasComposeLifecycle(service)))
             return true;
         if (OneShotRule.IsGivenUp(service, task, slot))
             return false;
@@ -61,7 +61,7 @@ internal static class RestartRule
     /// Whether a task that has to leave its node, or was lost with it, is replaced on another one. This does not count as a restart.
     /// </summary>
     internal static bool MayMove(ClusterState state, ServiceTask task) => task.Spec.RestartPolicy?.Condition != RestartCondition.None
-        || (state.Services.TryGetValue(task.ServiceId, out var service) && FollowsCompose(service));
+        || (state.Services.TryGetValue(task.ServiceId, out var service) && HasComposeLifecycle(service));
 
     /// <summary>The cluster has stopped the task, or its node has lost the running container, as in a power cut.</summary>
     private static bool WasInterrupted(ServiceTask task) =>

@@ -18,8 +18,15 @@ internal static class ServiceDependencies
         (service.Spec.Orch?.DependsOn ?? []).Select(need => state.ServiceIndex.Named(need.Service)).OfType<Service>().Concat(
             state.ServiceIndex.InStack(ProblemSubject.For(service).Stack ?? "").Take(MaxRead).Where(other => Names(state, service, other)));
 
+    /// <summary>A peer that is only guessed may never show its readiness, so it counts as starting only for a limited time.</summary>
+    internal static bool WereReady(ClusterState state, Service service, DateTimeOffset time) => List(state, service).All(peer =>
+    {
+        var isStated = service.Spec.Orch?.DependsOn.Any(need => need.Service == peer.Spec.Name) == true;
+        return (FindReadyTime(state, peer) ?? (isStated ? null : FindStart(state, peer) + StartTime)) <= time;
+    });
+
     /// <summary>The time since which a task of the peer is known to listen, to be healthy or to have done its work; else null.</summary>
-    internal static DateTimeOffset? FindReadyTime(ClusterState state, Service peer)
+    private static DateTimeOffset? FindReadyTime(ClusterState state, Service peer)
     {
         var hasEnded = state.Tasks.IndexFor(peer.Id).Counts.Unfinished == 0;
         return state.Tasks.OfService(peer.Id).Take(MaxRead).Where(task => hasEnded ? Completion.IsDone(task) : IsReady(task))
@@ -29,13 +36,11 @@ internal static class ServiceDependencies
     }
 
     /// <summary>The time by which all peers of the service were ready, or should be; null without peers.</summary>
-    internal static DateTimeOffset? EstimateReadyTime(ClusterState state, Service service)
-    {
-        return List(state, service).Max(peer => (DateTimeOffset?)(FindReadyTime(state, peer) ?? (FindStart(peer) + StartTime)));
+    internal static DateTimeOffset? EstimateReadyTime(ClusterState state, Service service) =>
+        List(state, service).Max(peer => (DateTimeOffset?)(FindReadyTime(state, peer) ?? (FindStart(state, peer) + StartTime)));
 
-        DateTimeOffset FindStart(Service peer) =>
-            state.Tasks.OfService(peer.Id).Take(MaxRead).FirstOrDefault(task => task.IsServing)?.RunningSince ?? peer.UpdatedAt;
-    }
+    private static DateTimeOffset FindStart(ClusterState state, Service peer) =>
+        state.Tasks.OfService(peer.Id).Take(MaxRead).FirstOrDefault(task => task.IsServing)?.RunningSince ?? peer.UpdatedAt;
 
     /// <summary>
     /// Whether a variable or an argument has the other's name as a word of its own, as <c>postgres://app@db:5432</c> has <c>db</c>. A

@@ -50,6 +50,7 @@ public static class QuestionCodes
     public const string DatabaseUploaded = nameof(DatabaseUploaded);
     public const string FileMissing = nameof(FileMissing);
     public const string ImageBuilt = nameof(ImageBuilt);
+    public const string MeaningChanged = nameof(MeaningChanged);
     public const string OverrideRead = nameof(OverrideRead);
     public const string SentinelMisled = nameof(SentinelMisled);
     public const string ServiceRemoved = nameof(ServiceRemoved);
@@ -62,8 +63,8 @@ public static class QuestionCodes
     {
         string[] own =
         [
-            DatabaseUploaded, FileMissing, ImageBuilt, OverrideRead, SentinelMisled, ServiceRemoved, TagMoved, VariableOverridden,
-            VariableUnset,
+            DatabaseUploaded, FileMissing, ImageBuilt, MeaningChanged, OverrideRead, SentinelMisled, ServiceRemoved, TagMoved,
+            VariableOverridden, VariableUnset,
         ];
         return [.. own.Concat(ProblemTypes.All.Where(type => type.IsLoss).Select(type => type.Code)).Order(StringComparer.Ordinal)];
     }

@@ -33,6 +33,12 @@ public static class ClusterCapabilities
         StoredProperties = ["Updates[].Status.IsPaused", "Task.Status.IsPaused"],
     });
 
+    /// <summary>Under an older manager, every exit with 0 completes a service without a restart policy.</summary>
+    public static ClusterCapability RecycledTasks { get; } = Add(new("a worker that restarts", Release16, CapabilityScope.Managers)
+    {
+        StoredProperties = ["Updates[].Status.IsRecycled", "Task.Status.IsRecycled"],
+    });
+
     /// <summary>An older manager ignores the member, and writes its own snapshots without it.</summary>
     public static ClusterCapability SnapshotReleases { get; } = Add(new("a snapshot that names its release", Release16, CapabilityScope.Node)
     {

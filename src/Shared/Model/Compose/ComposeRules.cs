@@ -1,19 +1,22 @@
 namespace Orchestrator.Shared.Model.Compose;
 
 /// <summary>
-/// The rules of Compose that a service follows where Swarm has others. They are words of a label, which every client sends back, and whose
-/// change replaces no task. A service without the label follows Swarm, so a deploy never changes the rules of a service that exists.
+/// What a stack file says about a service beyond its spec. Each deploy derives these words from the file and its dialect. They stand in
+/// a label, which every client sends back, and whose change replaces no task.
 /// </summary>
 public static class ComposeRules
 {
     /// <summary>The service's label with the words, separated by commas.</summary>
     public const string Label = "orch.compose";
 
-    /// <summary>The keys that Docker's <c>stack deploy</c> ignores take effect where they can.</summary>
+    /// <summary>Every service has it. Without it, a client of 0.15.0 would drop the keys that Docker's client ignores.</summary>
     public const string Keys = "keys";
 
-    /// <summary>The file has no restart policy, and an exit with 0 ends the service.</summary>
+    /// <summary>The file has no restart policy, port or route, so an exit with 0 can complete the service.</summary>
     public const string OneShot = "one-shot";
+
+    /// <summary>Only an exit during its own deploy completes such a service. After a later one it is restarted.</summary>
+    public const string Recycled = "recycled";
 
     /// <summary>A deploy without <c>-c</c> reads the override file.</summary>
     public const string Override = "override";
@@ -33,7 +36,7 @@ public static class ComposeRules
     /// <summary>After so many failures in a row, a replica gives up its container's files, because they may be the cause.</summary>
     public const int FailuresUntilCleanStart = 3;
 
-    public static IReadOnlyList<string> All { get; } = [Keys, OneShot, Override, SlowStart];
+    public static IReadOnlyList<string> All { get; } = [Keys, OneShot, Override, Recycled, SlowStart];
 
     /// <summary>Whether a deploy writes the label to record a service's rules.</summary>
     public static bool IsRuleLabel(string name) => name is Label or Dialect.Label or ReleaseLabel.Name;
@@ -48,7 +51,7 @@ public static class ComposeRules
     /// <summary>Whether the tasks of the slot stand for one container, as under Compose. Each run of a job is a new one.</summary>
     /// <param name="labels">Those of the task's service.</param>
     public static bool KeepsIdentity(IReadOnlyDictionary<string, string> labels, ServiceTask task) =>
-        task.JobIteration is null && Dialect.IsCompose(labels);
+        task.JobIteration is null && Dialect.Of(labels).KeepsContainers;
 
     public static string[] ListLinks(ContainerSpec container) => Split(container.Labels, LinksLabel);
 

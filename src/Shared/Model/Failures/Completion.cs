@@ -14,7 +14,7 @@ public static class Completion
 
     /// <summary>The task was meant to end, and has succeeded.</summary>
     public static bool IsDone(ServiceTask task) =>
-        task.Status.State == TaskState.Complete && (task.JobIteration is not null || MayEnd(task.Spec));
+        task.Status is { State: TaskState.Complete, IsRecycled: false } && (task.JobIteration is not null || MayEnd(task.Spec));
 
     /// <summary>The task has succeeded, and its service repeats it on purpose.</summary>
     public static bool IsPeriodicRun(Service service, ServiceTask task) =>
@@ -31,7 +31,7 @@ public static class Completion
     /// <summary>The part of <see cref="IsLoopRun"/> that the spec decides.</summary>
     public static bool MayLoop(ServiceSpec spec) =>
         spec is { Mode.IsJob: false, TaskTemplate.RestartPolicy.Condition: RestartCondition.Any }
-        && Dialect.IsCompose(spec.Labels) && !DescribesServer(spec);
+        && Dialect.Of(spec.Labels).HasComposeLifecycle && !DescribesServer(spec);
 
     /// <summary>The spec has a port, a route or a check, which only a program that keeps running needs.</summary>
     public static bool DescribesServer(ServiceSpec spec) =>

@@ -25,7 +25,7 @@ public static class TaskFaults
 
     /// <summary>The task has ended with an error, or although it was not meant to end.</summary>
     public static bool HasFailed(ServiceTask task, ServiceSpec service) => task.Status.State is TaskState.Failed or TaskState.Rejected
-        || (task.Status.State == TaskState.Complete && !Completion.MayEnd(service));
+        || (task.Status.State == TaskState.Complete && (task.Status.IsRecycled || !Completion.MayEnd(service)));
 
     /// <summary>Nothing saw the container end, as after a crash or a power cut of its node. That is no fault of the program.</summary>
     public static bool EndedWithNode(ServiceTask task) =>

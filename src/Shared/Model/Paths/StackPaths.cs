@@ -22,6 +22,8 @@ public sealed record StackPaths
     public IReadOnlyList<string> FixedVolumes { get; init => field = value ?? []; } = [];
 
     public string? Dialect { get; init; }
+
+    /// <summary>Nothing reads it. Clients of 0.15.0 send it, and a request must have no unknown member.</summary>
     public bool IsDialectStated { get; init; }
 
     /// <summary>The images that the client could read.</summary>

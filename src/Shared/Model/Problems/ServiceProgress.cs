@@ -24,7 +24,8 @@ public sealed record ServiceProgress(ulong Running, ulong Finished, ulong Desire
                 .MaxBy(t => t.Version.Index);
             if (live.Exists(t => t is { Status: { State: TaskState.Running, NotReady: false }, DesiredState: >= TaskState.Running }))
                 running++;
-            else if (last?.Status.State == TaskState.Complete && (Completion.IsPeriodicRun(service, last) || (mayEnd && live.Count == 0)))
+            else if (last is { Status: { State: TaskState.Complete, IsRecycled: false } }
+                && (Completion.IsPeriodicRun(service, last) || (mayEnd && live.Count == 0)))
                 finished++;
             else if (live.Exists(t => t.Status is { State: TaskState.Pending, Err.Length: > 0 }))
                 unplaced++;

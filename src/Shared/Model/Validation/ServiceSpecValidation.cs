@@ -23,7 +23,7 @@ public static class ServiceSpecValidation
     public static IReadOnlyList<Problem> Check(ServiceSpec spec)
     {
         var found = new ProblemCollector();
-        Name(found, spec.Name, Dialect.IsCompose(spec.Labels) ? MaxComposeNameLength : MaxNameLength);
+        Name(found, spec.Name, Dialect.Of(spec.Labels).HasComposeNames ? MaxComposeNameLength : MaxNameLength);
         Mode(found, spec.Mode);
         if (spec.TaskTemplate.ContainerSpec is { } container)
             ContainerSpecValidation.Check(found, container);

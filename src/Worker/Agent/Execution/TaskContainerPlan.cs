@@ -182,7 +182,7 @@ internal static class TaskContainerPlan
     private static Dictionary<string, string> WithOwnNames(Dictionary<string, string> labels, TaskAssignment assignment)
     {
         var task = assignment.Task;
-        if (!Dialect.IsCompose(assignment.ServiceLabels) || task.Spec.Networks.Count == 0)
+        if (!Dialect.Of(assignment.ServiceLabels).HasComposeNames || task.Spec.Networks.Count == 0)
             return labels;
         string?[] common = [task.ServiceName, TaskNames.FindNumbered(task.ServiceName, assignment.ServiceLabels, task.Slot)];
         labels[OwnName.Label] = OwnName.Format(

@@ -38,7 +38,8 @@ internal sealed class InputModel
 
         if (pulls && isRegistryAway)
             return new("exit:pull", "a deploy with --pull has succeeded without the registry");
-        var keepsImage = isRegistryAway || (project.PinsImages && !pulls);
+        // A script's deploy leaves the image of a service with data as it is.
+        var keepsImage = isRegistryAway || (!pulls && (project.PinsImages || project.MountsOf("db").Any()));
         expectedImage = keepsImage ? expectedImage : Tag;
         return null;
     }

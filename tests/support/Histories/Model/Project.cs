@@ -64,6 +64,8 @@ internal sealed record Project
 
     internal bool RollsBack { get; init; }
 
+    internal bool IsForSwarm { get; init; }
+
     internal bool HasCopies { get; init; }
 
     internal bool HasBackups { get; init; }

@@ -139,6 +139,10 @@ internal sealed class StackModel
         if (only is not null && lacksDatabase)
             return null;
 
+        // A backup that would leave out a node's path is refused.
+        if (project.HasBackups && project.Mounts.Values.Any(mount => mount is { Kind: SourceKind.NodePath, Follows: false }))
+            return null;
+
         var lacksImage = IsRegistryAway && project.HasDatabaseImage;
         if (project.Broken is null && !lacksImage)
             return Files.Endangers(project) ? null : new("E:deploy", "the deploy has failed, and endangers no data");

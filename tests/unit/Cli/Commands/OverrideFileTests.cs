@@ -32,14 +32,14 @@ public sealed class OverrideFileTests : IDisposable
             + "To read it from now on, deploy once with -c compose.yml -c docker-compose.override.yml\n",
             error);
         Assert.Contains("PASSWORD=admin", sent, StringComparison.Ordinal);
-        Assert.DoesNotContain("orch.compose", sent, StringComparison.Ordinal);
+        Assert.DoesNotContain("override", sent, StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task A_deploy_that_names_its_files_decides_for_the_next()
     {
         var (_, with) = await DeployAsync(Released, "-c", "compose.yml", "-c", "docker-compose.override.yml");
-        Assert.Contains("\"orch.compose\":\"override\"", with, StringComparison.Ordinal);
+        Assert.Contains(",override", with, StringComparison.Ordinal);
         var (error, without) = await DeployAsync(null, "-c", "compose.yml");
         Assert.Equal("", error);
         Assert.DoesNotContain("override", without, StringComparison.Ordinal);

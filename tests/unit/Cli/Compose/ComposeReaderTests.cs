@@ -44,16 +44,6 @@ public sealed class ComposeReaderTests
     }
 
     [Theory]
-    [InlineData("keys,one-shot,slow-start", "", "444 0")]
-    [InlineData("keys,slow-start", "restart: always", "755 0")]
-    public void No_mode_runs_a_script_of_0_13_again(string rules, string keys, string result)
-    {
-        mode = "755";
-        var deployed = new ServiceSpec { Name = "app_a", Labels = new Dictionary<string, string> { ["orch.compose"] = rules } };
-        Assert.Equal(result, ModeOf(Read(Secret + keys, deployed)));
-    }
-
-    [Theory]
     [InlineData("600", "644")]
     [InlineData("755", "700")]
     public void The_umask_of_another_checkout_changes_no_secret(string first, string second)

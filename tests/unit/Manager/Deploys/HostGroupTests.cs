@@ -26,13 +26,10 @@ public sealed class HostGroupTests : ComposeScene
     }
 
     [Fact]
-    public async Task Services_that_are_deployed_apart_stay_so_until_the_file_states_its_dialect()
+    public async Task Services_that_are_deployed_apart_come_together_at_the_next_deploy()
     {
         await UpAsync(OnHost with { Paths = null });
-        var tasks = Running;
-        Assert.Contains("a_one uses its host, but may run on any node", await UpAsync(OnHost), StringComparison.Ordinal);
-        Assert.Equal(tasks, Running);
-        await UpAsync(OnHost with { Paths = OnHost.Paths! with { IsDialectStated = true } });
+        await UpAsync(OnHost);
         Assert.Equal("222", Nodes);
     }
 

@@ -18,7 +18,7 @@ public sealed class SpecShapeTests
         "NetworksAttachments HostPorts SpecVersion Run ServiceName NotBefore RunningSince Relief Handover Penalties Volumes "
         + "EarlierFailures SlotHostname")]
     [InlineData("TaskStatus", typeof(ServiceTaskStatus),
-        "NextAttempt GivenUp RunsHooks AwaitsListener RangeTaken Listens PortMismatch RanFor NotReady IsPaused OomKills CleanStart Cause")]
+        "NextAttempt GivenUp RunsHooks AwaitsListener RangeTaken Listens PortMismatch RanFor NotReady IsPaused IsRecycled OomKills CleanStart Cause")]
     [InlineData("Node", typeof(Node), "WireGuardAddr ClusterAddr BoundAddr Number DataPathAddr")]
     [InlineData("NodeSpec", typeof(NodeSpec), "")]
     [InlineData("NodeDescription", typeof(NodeDescription),

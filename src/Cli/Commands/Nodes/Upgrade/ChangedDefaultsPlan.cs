@@ -19,6 +19,9 @@ internal static class ChangedDefaultsPlan
         ("asks about an unset secret variable, if the empty one is that", stack => stack.Exists(HasEmptySecret)),
         ("asks about a Sentinel that sees virtual addresses", stack => SentinelQuestionPlan.List(stack).Any()),
         ("starts a routed service without data before it stops the old task", stack => stack.Exists(StartsFirst)),
+        ("restarts a service without \"restart\" that exits with 0 after its deploy", stack => stack.Exists(EndsInSwarm)),
+        ("applies the keys that Swarm ignores, such as container_name", stack => stack.Exists(IgnoresKeys)),
+        ("moves all its services to one node, because one has docker.sock", stack => stack.Count > 1 && stack.Exists(LacksGroup)),
     ];
 
     internal static IEnumerable<string> List(IEnumerable<ServiceSpec> services)
@@ -44,6 +47,14 @@ internal static class ChangedDefaultsPlan
 
     private static bool HasEmptySecret(ServiceSpec spec) =>
         (spec.TaskTemplate.ContainerSpec?.Env ?? []).Any(variable => variable.Split('=', 2) is [var name, ""] && SecretNames.IsSecret(name));
+
+    private static bool EndsInSwarm(ServiceSpec spec) => !Dialect.Of(spec.Labels).LeavesEnded
+        && ComposeRules.Has(spec.Labels, ComposeRules.OneShot) && !ComposeRules.Has(spec.Labels, ComposeRules.Recycled);
+
+    private static bool IgnoresKeys(ServiceSpec spec) => !spec.Mode.IsJob && !ComposeRules.Has(spec.Labels, ComposeRules.Keys);
+
+    private static bool LacksGroup(ServiceSpec spec) => Dialect.Of(spec.Labels).AssumesOneHost && !spec.Mode.IsGlobal
+        && NodePaths.FindSocket(spec) is not null && !PlacementGroup.ListMovable(spec).Any();
 
     private static bool StartsFirst(ServiceSpec spec) => spec.UpdateConfig?.Order is null or "" && spec.Labels.ContainsKey(Dialect.Label)
         && RouteLabels.Effective(spec, null).Routes.Count > 0 && !DataServices.MayWrite(MountsOf(spec));

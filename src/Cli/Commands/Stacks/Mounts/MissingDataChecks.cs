@@ -12,14 +12,12 @@ using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Cli.Commands.Stacks.Mounts;
 
-/// <summary>Finds the new mounts of a Compose file that would begin empty although data is expected there.</summary>
+/// <summary>Finds the new mounts of a stack file that would begin empty although data is expected there.</summary>
 internal sealed class MissingDataChecks(Invocation call, ComposeFile file, string stack)
 {
     internal async Task<DeployNotices> RunAsync(StackSpec spec, StackMounts deployed, CancellationToken stop)
     {
         var found = new DeployNotices();
-        if (file.Dialect?.Value != Dialect.Compose)
-            return found;
         var added = ListVolumes(spec.Services).ToHashSet(StringComparer.Ordinal);
         added.ExceptWith(deployed.Records.Where(record => record.Users.Count > 0).Select(record => record.Source));
         added.ExceptWith(file.Volumes.Where(volume => !volume.External).Select(volume => StackConversion.Name(volume, stack)));

@@ -4,11 +4,11 @@ using Orchestrator.Shared.Model.Compose;
 namespace Orchestrator.Cli.Compose.Parsing.Services;
 
 /// <summary>
-/// Parses the services of a deploy. The keys that Docker's <c>stack deploy</c> ignores although they change what runs take effect, if
-/// the service follows <see cref="ComposeRules.Keys"/>. Files in use have them, so a key that cannot take effect is never refused.
+/// Parses the services of a deploy. The keys that Docker's <c>stack deploy</c> ignores although they change what runs take effect. Files
+/// in use have them, so a key that cannot take effect is never refused.
 /// </summary>
 /// <param name="services">The keys of the file's services.</param>
-internal sealed class ComposeKeyParser(ServiceParser parser, DeployedStack stack, DialectChoice dialect, IReadOnlySet<string> services)
+internal sealed class ComposeKeyParser(ServiceParser parser, DeployedStack stack, Dialect dialect, IReadOnlySet<string> services)
 {
     /// <summary>The keys that <see cref="HostOptionParser"/> leaves out if it cannot apply them.</summary>
     private static readonly (string Key, Func<ContainerExtension, string?> Value)[] Namespaces =
@@ -22,53 +22,25 @@ internal sealed class ComposeKeyParser(ServiceParser parser, DeployedStack stack
     internal ComposeService Read(MapReader section, MappingNode source, MappingEntry entry)
     {
         var written = section.Nested(source, entry.Key);
-        var rules = new ServiceRules(stack, dialect, written, entry.Key);
-        var skipped = new List<string>();
-        if (!rules.IgnoresKeys)
-        {
-            source = WithoutVoidKeys(source, written, rules);
-        }
-        else if (JoinParser.Find(written, "network_mode") is { NamesContainer: false })
-        {
-            source = source.Without("network_mode");
-            skipped.Add("network_mode");
-        }
-
-        var body = section.Nested(source, entry.Key);
+        var body = section.Nested(WithoutVoidKeys(source, written), entry.Key);
         body.Take("profiles");
-        var names = new ContainerNameParser(body, rules, services);
+        var names = new ContainerNameParser(body, stack.Name, services);
         var service = names.Read(parser.Read(body, entry));
-        skipped.AddRange(names.Skipped);
         if (service.Container is { Command.Count: 0, Args: [_, ..] command } && IsEmptied(body.Take("entrypoint")))
-        {
-            if (!rules.IgnoresKeys)
-                service = service with { Container = service.Container with { Command = command, Args = [] } };
-            else
-                skipped.Add("entrypoint");
-        }
-
-        if (!rules.IgnoresKeys)
-            ExplainIgnored(body, service);
-        if (skipped.Count > 0)
-        {
-            body.Problems.Warn($"WARNING: service {entry.Key} was deployed without {string.Join(" and ", skipped)}, "
-                + "and this deploy keeps it that way. To "
-                + $"change that, which replaces its tasks, add deploy: {{labels: {{{ComposeRules.Label}: {ComposeRules.Keys}}}}}");
-        }
-
-        service = names.WithNameLabel(rules.Apply(service, OnFailure));
-        return service with { FollowsSwarm = rules.IgnoresKeys || !Dialect.IsCompose(service.ServiceLabels) };
+            service = service with { Container = service.Container with { Command = command, Args = [] } };
+        ExplainIgnored(body, service);
+        return names.WithNameLabel(new ServiceRules(stack, dialect, written, OnFailure).Apply(service));
     }
 
     /// <summary>An empty entrypoint removes that of the image, so the command is the program.</summary>
     private static bool IsEmptied(ComposeNode? entrypoint) => entrypoint is SequenceNode { Items.Length: 0 } or ScalarNode { Text: "" };
 
     /// <summary>Removes the keys that Compose drops in favour of another one, where Swarm drops that other one.</summary>
-    private static MappingNode WithoutVoidKeys(MappingNode source, MapReader body, ServiceRules rules)
+    private MappingNode WithoutVoidKeys(MappingNode source, MapReader body)
     {
         if (body.Take("ipc") is ScalarNode { Text: "host" })
             source = source.Without("shm_size");
-        if (!rules.DropsPorts || source.Find("ports") is not { } ports || AttachmentParser.ModeWithoutPorts(body) is not { } mode)
+        if (!dialect.AppliesHostKeys || source.Find("ports") is not { } ports || AttachmentParser.ModeWithoutPorts(body) is not { } mode)
             return source;
         body.Problems.Warn($"{ports.At}: ports has no effect with network_mode: {mode}");
         return source.Without("ports");

@@ -4,21 +4,16 @@ namespace Orchestrator.Cli.Compose.Parsing.Services;
 
 /// <summary>Parses the keys that give a container names: <c>container_name</c>, <c>domainname</c>, and the two kinds of links.</summary>
 /// <param name="services">The keys of the file's services.</param>
-internal sealed class ContainerNameParser(MapReader body, ServiceRules rules, IReadOnlySet<string> services)
+internal sealed class ContainerNameParser(MapReader body, string stack, IReadOnlySet<string> services)
 {
     internal static readonly string[] Keys = ["container_name", "domainname", "external_links", "links"];
-
-    private readonly List<string> skipped = [];
-
-    /// <summary>The keys that have no effect because the service keeps its rules.</summary>
-    internal IReadOnlyList<string> Skipped => skipped;
 
     internal ComposeService Read(ComposeService service)
     {
         var labels = new Dictionary<string, string>(service.Labels, StringComparer.Ordinal);
         if (service.Container.Orch?.UtsMode == "host")
             body.WarnOfIgnored("domainname", "with uts: host, the container has the node's names");
-        else if (body.Take("domainname") is ScalarNode { Text.Length: > 0 } domain && Applies("domainname"))
+        else if (body.Take("domainname") is ScalarNode { Text.Length: > 0 } domain)
             labels[ComposeRules.DomainLabel] = domain.Text;
         string[] links = [.. Links("links"), .. Links("external_links")];
         if (links.Length > 0)
@@ -30,7 +25,7 @@ internal sealed class ContainerNameParser(MapReader body, ServiceRules rules, IR
     /// <param name="service">It has the labels of its rules.</param>
     internal ComposeService WithNameLabel(ComposeService service)
     {
-        var isNamed = !rules.IgnoresKeys && !service.Mode.IsJob && Dialect.IsCompose(service.ServiceLabels);
+        var isNamed = !service.Mode.IsJob && service.Dialect.HasComposeNames;
         if (!isNamed || body.Take("container_name") is not ScalarNode { Text: { Length: > 0 } name })
             return service;
         var labels = new Dictionary<string, string>(service.ServiceLabels, StringComparer.Ordinal)
@@ -49,11 +44,7 @@ internal sealed class ContainerNameParser(MapReader body, ServiceRules rules, IR
         if (attached.All(network => Has(network.Aliases)))
             return service.Networks;
 
-        // "swarm import" has given the service this alias.
-        var isKept = rules.Deployed?.TaskTemplate.Networks.All(network => Has(network.Aliases)) == true;
-        return isKept || Applies("container_name")
-            ? [.. attached.Select(network => Has(network.Aliases) ? network : network with { Aliases = [.. network.Aliases, name] })]
-            : service.Networks;
+        return [.. attached.Select(network => Has(network.Aliases) ? network : network with { Aliases = [.. network.Aliases, name] })];
 
         bool Has(IReadOnlyList<string> aliases) => aliases.Contains(name, StringComparer.Ordinal);
     }
@@ -64,25 +55,16 @@ internal sealed class ContainerNameParser(MapReader body, ServiceRules rules, IR
         var items = (body.Take(key) as SequenceNode)?.Items.OfType<ScalarNode>() ?? [];
         foreach (var item in items.Where(item => item.Text.Split(':').Distinct(StringComparer.Ordinal).Count() > 1))
         {
-            if (!Applies(key))
-                yield break;
             if (item.Text.Split(':') is not [var name, var alias] || !ComposeNames.IsValid(name) || !ComposeNames.IsValid(alias))
                 Ignore(item, "it is neither NAME nor NAME:ALIAS");
             else if (key == "external_links")
                 yield return item.Text;
             else if (services.Contains(name))
-                yield return $"{rules.Stack}_{name}:{alias}"; // on a shared network, the short name may be another stack's too
+                yield return $"{stack}_{name}:{alias}"; // on a shared network, the short name may be another stack's too
             else
                 Ignore(item, $"the file has no service '{name}'{body.Problems.Suggest(name, services)}");
         }
 
         void Ignore(ScalarNode link, string reason) => body.Problems.WarnOfIgnored(link.At, $"{body.Subject}.{key}: '{link.Text}'", reason);
-    }
-
-    private bool Applies(string key)
-    {
-        if (rules.IgnoresKeys)
-            skipped.Add(key);
-        return !rules.IgnoresKeys;
     }
 }

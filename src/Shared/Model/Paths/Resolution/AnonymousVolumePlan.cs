@@ -5,7 +5,7 @@ namespace Orchestrator.Shared.Model.Paths.Resolution;
 
 /// <summary>
 /// Gives each replica a named volume for an anonymous one, so that an upgrade hands it on, and it moves like any other. That holds for
-/// the volumes that the image declares too. A deployed service keeps getting a new one with each task, which it may rely on.
+/// the volumes that the image declares too. A running task's anonymous volume may have data, so it gets its name with the next image.
 /// </summary>
 public static class AnonymousVolumePlan
 {
@@ -27,12 +27,9 @@ public static class AnonymousVolumePlan
     /// <summary>The image could not be read, and any volume that it declares would be a new one that is kept.</summary>
     internal static bool IsLeftToNodes(ServiceSpec service, MountContext context)
     {
-        var (image, deployed) = (service.TaskTemplate.ContainerSpec!.Image, context.FindDeployed(service));
-        if (FindDeclared(image, context) is not null || FindStatedReason(service, context) is not null)
-            return false;
-        if (deployed is null or { HasUnreadImage: true })
-            return true;
-        return FindDeclared(deployed.Image, context) is { } former && ListImplied(deployed.Mounts, former).Count == 0;
+        var image = service.TaskTemplate.ContainerSpec!.Image;
+        var isUnread = FindDeclared(image, context) is null && context.FindDeployed(service)?.HasVolumesOf(image) != true;
+        return isUnread && !HasPassingTasks(service);
     }
 
     internal static ServiceSpec Plan(ServiceSpec service, MountContext context)
@@ -53,16 +50,22 @@ public static class AnonymousVolumePlan
                 return null;
             var isKept = known is not null || written is { AsksForVolume: true } or { IsShared: true };
             var isAdded = mounts.Contains(mount) && deployed?.Mounts.Any(old => Clean(old.Target) == Clean(mount.Target)) == false;
-            var formerReason = isAdded ? null : FindFormerReason(deployed, mount.Target, context);
-            var reason = isKept ? null : FindStatedReason(service, context) ?? formerReason;
-            if (reason is not null)
+            var hasSameImage = deployed?.HasVolumesOf(image) == true;
+            if (!isKept && HasPassingTasks(service))
             {
-                if (!service.Mode.IsJob && deployed?.HasVolumesOf(image) != true)
+                if (!service.Mode.IsJob && !hasSameImage)
                 {
-                    context.Lines.Add($"Each task of {service.Name} starts with an empty anonymous volume at {mount.Target}, {reason}; "
-                        + "a mount there with \"x-orch: {data: follow}\" keeps it");
+                    context.Lines.Add($"Each task of {service.Name} starts with an empty anonymous volume at {mount.Target}, because its "
+                        + "tasks come and go; a mount there with \"x-orch: {data: follow}\" keeps it");
                 }
 
+                return null;
+            }
+
+            if (!isKept && hasSameImage && !isAdded && IsAnonymousIn(deployed!, mount.Target))
+            {
+                context.Lines.Add($"The tasks of {service.Name} may have data in their anonymous volume at {mount.Target}, so it gets a "
+                    + "name only with the next image, or with \"x-orch: {data: follow}\". Until then each new task starts with an empty one");
                 return null;
             }
 
@@ -89,24 +92,11 @@ public static class AnonymousVolumePlan
             .Order(StringComparer.Ordinal).Select(target => new Mount { Type = "volume", Target = target }),
     ];
 
-    /// <summary>The reason in the file why the service's volumes stay anonymous; null if it has none.</summary>
-    private static string? FindStatedReason(ServiceSpec service, MountContext context)
-    {
-        // A dialect that the deploy has chosen may be wrong, and must not cost data.
-        if (context.Paths.IsDialectStated && context.Paths.Dialect == Dialect.Swarm.Name)
-            return "as in Swarm";
-        return service.Mode.IsJob || MountContext.IsAutoscaled(service) ? "because its tasks come and go" : null;
-    }
+    private static bool HasPassingTasks(ServiceSpec service) => service.Mode.IsJob || MountContext.IsAutoscaled(service);
 
-    private static string? FindFormerReason(ServiceMounts? deployed, string target, MountContext context)
-    {
-        if (deployed is null or { HasUnreadImage: true })
-            return null;
-        var hadIt = deployed.Mounts.FirstOrDefault(old => Clean(old.Target) == Clean(target)) is { } mounted
-            ? IsAnonymous(mounted)
-            : FindDeclared(deployed.Image, context)?.Select(Clean).Contains(Clean(target)) != false;
-        return hadIt ? "as it has done so far" : null;
-    }
+    /// <summary>A target that the service does not mount is a volume of its image.</summary>
+    private static bool IsAnonymousIn(ServiceMounts deployed, string target) =>
+        deployed.Mounts.FirstOrDefault(old => Clean(old.Target) == Clean(target)) is not { } mounted || IsAnonymous(mounted);
 
     private static string NewName(string service, string target, IEnumerable<Mount> all)
     {

@@ -29,7 +29,7 @@ internal static class ColocationPlan
 
     /// <summary>
     /// A container that has the engine's socket looks for the others there, and by Compose's labels. In a file for Swarm it
-    /// knows of other nodes, and a stack that exists works as it is.
+    /// knows of other nodes.
     /// </summary>
     private static List<ServiceSpec> ForEngine(List<ServiceSpec> services, MountContext context)
     {
@@ -38,15 +38,12 @@ internal static class ColocationPlan
             return services;
         var written = context.FindStated(NodePaths.FindSocket(user)!.Source);
         var group = PlacementGroup.CreateMovable($"{context.Stack}_engine-group", context.Stack);
-        var isKept = context.Deployed.Services.SelectMany(one => PlacementGroup.List(one.Mounts)).Any(kept => kept.Name == group.Name);
-        var isForOneHost = context.Paths.Dialect == Dialect.Compose.Name;
         if (written is { IsLocal: true })
             return services;
-        var isNewComposeStack = isForOneHost && context.Deployed.Services.Count == 0;
-        var isWanted = isNewComposeStack || written is { AsksForVolume: true };
-        if (!isKept && !isWanted)
+        var isWanted = Dialect.Find(context.Paths.Dialect) is { AssumesOneHost: true } || written is { AsksForVolume: true };
+        if (!isWanted)
         {
-            if (isForOneHost || context.FindDeployed(user) is null)
+            if (context.FindDeployed(user) is null)
             {
                 context.Lines.Add($"Service {user.Name} sees only its own node's containers through docker.sock; "
                     + "\"x-orch: {data: follow}\" on that mount keeps the stack on one node");
@@ -55,7 +52,7 @@ internal static class ColocationPlan
             return services;
         }
 
-        if (!isKept)
+        if (!context.Deployed.Services.SelectMany(one => PlacementGroup.List(one.Mounts)).Any(known => known.Name == group.Name))
         {
             context.Lines.Add($"The stack runs on one node and moves as a whole, because {user.Name} looks for containers through "
                 + "docker.sock; \"x-orch: {data: local}\" on that mount lets it spread");

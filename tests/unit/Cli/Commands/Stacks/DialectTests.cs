@@ -26,7 +26,7 @@ public sealed class DialectTests : MountScene
     [InlineData("restart: always, deploy: {labels: [traefik.enable=true]}", "swarm")]
     public async Task One_service_decides_for_the_stack_and_only_the_first_deploy_says_so(string keys, string dialect)
     {
-        Assert.Contains($"Stack app uses {dialect}'s defaults", await DeployAsync(WithWeb(keys)), StringComparison.OrdinalIgnoreCase);
+        Assert.Contains($"dialect {dialect}", await DeployAsync(WithWeb(keys)), StringComparison.Ordinal);
         AssertDialect(dialect);
         Assert.Equal("", await DeployAsync(WithWeb(keys)));
     }
@@ -36,24 +36,34 @@ public sealed class DialectTests : MountScene
     [InlineData("", "restart_policy: {delay: 1s}", "compose")]
     [InlineData("version: '2.4'", "replicas: 2", "compose")]
     [InlineData("version: '3.8'", "resources: {}", "compose")]
+    [InlineData("version: '3'", "replicas: 1", "compose")]
     [InlineData("version: '3.8'", "replicas: 2", "swarm")]
     [InlineData("version: 3", "restart_policy: {delay: 1s}", "swarm")]
     public async Task A_setting_that_Compose_reads_too_counts_only_in_a_file_of_version_3(string top, string setting, string dialect)
     {
         await DeployAsync($"{top}\n{WithWeb($"deploy: {{{setting}}}")}");
-        Assert.All(Spec.Services, service => Assert.Equal(dialect, service.Labels[Dialect.Label]));
-        AssertWorker(ends: dialect == "compose", startsSlowly: true);
+        AssertDialect(dialect);
     }
 
-    [Fact]
-    public async Task A_detected_Swarm_dialect_names_the_services_that_end_and_the_key_that_restarts_them()
+    [Theory]
+    [InlineData("", "compose")]
+    [InlineData(ForSwarm, "swarm")]
+    public async Task A_detected_dialect_gives_the_specs_of_a_stated_one(string keys, string dialect)
     {
-        var line = await DeployAsync(WithWeb(ForSwarm));
-        Assert.Equal("Stack app uses Swarm's defaults (x-orch.dialect): without \"restart\", exit code 0 ends worker\n", line);
-        Assert.Equal("keys,override", Spec.Services.Single(service => service.Name == "app_web").Labels[ComposeRules.Label]);
-        await DeployAsync($"x-orch: {{dialect: swarm}}\n{WithWeb(ForSwarm)}");
-        AssertWorker(ends: false, startsSlowly: false);
+        await DeployAsync(WithWeb($"volumes: [/data], {keys}"));
+        var detected = ModelJson.Digest(Spec);
+        Spec = new();
+        await DeployAsync($"x-orch: {{dialect: {dialect}}}\n{WithWeb($"volumes: [/data], {keys}")}");
+        Assert.Equal(detected, ModelJson.Digest(Spec));
     }
+
+    [Theory]
+    [InlineData("ports: ['80:80']")]
+    [InlineData("restart: always")]
+    [InlineData("restart: always, deploy: {mode: global}")]
+    [InlineData("deploy: {replicas: 2}")]
+    public async Task A_dialect_that_matters_to_no_service_is_not_mentioned(string keys) =>
+        Assert.Equal("", await DeployAsync($"services: {{web: {{image: web, {keys}}}}}"));
 
     [Fact]
     public async Task A_stack_of_0_14_gets_the_label_and_the_rules_of_a_new_one()
@@ -66,13 +76,12 @@ public sealed class DialectTests : MountScene
     }
 
     [Fact]
-    public async Task In_a_stack_of_0_13_only_a_service_that_gets_a_dialect_gets_the_label()
+    public async Task A_stack_from_Docker_has_the_dialect_swarm_whatever_its_file_shows()
     {
-        await DeployAsync($"services: {{web: {{image: web, {ForSwarm}}}}}");
-        RemoveLabels(ReleaseLabel.Name, Dialect.Label);
-        await DeployAsync(WithWeb(ForSwarm));
-        AssertWorker(ends: true, startsSlowly: true);
-        Assert.Equal([null, ReleaseLabel.Value], Spec.Services.Select(service => service.Labels.GetValueOrDefault(ReleaseLabel.Name)));
+        await DeployAsync("services: {web: {image: web}}");
+        RemoveLabels(ReleaseLabel.Name, Dialect.Label, ComposeRules.Label);
+        await DeployAsync(WithWeb(""));
+        AssertDialect("swarm");
     }
 
     [Fact]
@@ -121,22 +130,19 @@ public sealed class DialectTests : MountScene
     {
         await DeployAsync(WithWeb(keys));
         await DeployAsync($"x-orch: {{dialect: {dialect}}}\n{WithWeb(keys)}");
-        AssertWorker(ends: dialect == "compose", startsSlowly: dialect == "compose");
+        AssertDialect(dialect);
         await DeployAsync(WithWeb(keys));
-        Assert.All(Spec.Services, service => Assert.Equal(dialect, service.Labels[Dialect.Label]));
-        AssertWorker(ends: dialect == "compose", startsSlowly: true);
+        AssertDialect(dialect);
     }
 
-    /// <summary>The rules are those that 0.13.0 gave to each service of this file, which has the dialect swarm on a new cluster.</summary>
     [Fact]
-    public async Task An_unchanged_file_changes_no_spec_of_a_stack_without_a_stored_dialect()
+    public async Task A_stack_of_0_13_with_the_words_of_Compose_has_that_dialect()
     {
-        await DeployAsync($"x-orch: {{dialect: compose}}\n{WithWeb(ForSwarm)}");
-        Assert.Equal(["keys,override", "keys,one-shot,override,slow-start"], Spec.Services.Select(one => one.Labels[ComposeRules.Label]));
+        await DeployAsync(WithWeb(""));
+        var fresh = ModelJson.Digest(Spec);
         RemoveLabels(Dialect.Label, ReleaseLabel.Name);
-        var before = ModelJson.Digest(Spec);
-        Assert.Equal("", await DeployAsync(WithWeb(ForSwarm)));
-        Assert.Equal(before, ModelJson.Digest(Spec));
+        Assert.Equal("", await DeployAsync(WithWeb("")));
+        Assert.Equal(fresh, ModelJson.Digest(Spec));
     }
 
     [Fact]
@@ -166,16 +172,11 @@ public sealed class DialectTests : MountScene
         Services = [.. Spec.Services.Select(one => one with { Labels = one.Labels.ExceptBy(names, pair => pair.Key).ToDictionary() })],
     };
 
-    /// <summary>For a file without a version, whose dialect is detected or Compose's.</summary>
     private void AssertDialect(string dialect)
     {
         Assert.All(Spec.Services, service => Assert.Equal(dialect, service.Labels[Dialect.Label]));
-        AssertWorker(ends: true, startsSlowly: true);
-    }
-
-    private void AssertWorker(bool ends, bool startsSlowly)
-    {
-        Assert.Equal(ends ? RestartCondition.OnFailure : null, Worker.TaskTemplate.RestartPolicy?.Condition);
-        Assert.Equal(startsSlowly, ComposeRules.Has(Worker.Labels, ComposeRules.SlowStart));
+        Assert.Equal(RestartCondition.OnFailure, Worker.TaskTemplate.RestartPolicy?.Condition);
+        Assert.True(ComposeRules.Has(Worker.Labels, ComposeRules.SlowStart));
+        Assert.Equal(dialect == "swarm", ComposeRules.Has(Worker.Labels, ComposeRules.Recycled));
     }
 }

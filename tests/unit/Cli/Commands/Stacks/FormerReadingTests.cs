@@ -25,7 +25,6 @@ public sealed class FormerReadingTests : IDisposable
     [Theory]
     [InlineData("""{"orch.compose":"keys,slow-start"}""")]
     [InlineData("""{"orch.dialect":"compose","orch.release":"0.13"}""")]
-    [InlineData("{}")]
     public async Task The_project_name_renames_no_volume_and_its_empty_value_keeps_it(string ofRelease)
     {
         labels = ofRelease;
@@ -36,10 +35,27 @@ public sealed class FormerReadingTests : IDisposable
     }
 
     [Fact]
-    public async Task A_stated_dialect_accepts_the_change()
+    public async Task A_stack_from_Docker_has_no_project_name()
     {
-        Write("compose.yml", Web + "volumes: {v: {name: 'db-${COMPOSE_PROJECT_NAME}'}}\nx-orch: {dialect: compose}");
-        await AssertRunsAsync("db-app", "old");
+        labels = "{}";
+        Write("compose.yml", Web + "volumes: {v: {name: 'db-${COMPOSE_PROJECT_NAME}'}}");
+        await AssertRunsAsync("db-", "old");
+    }
+
+    [Fact]
+    public async Task The_answer_accepts_the_change()
+    {
+        Write("compose.yml", Web + "volumes: {v: {name: 'db-${COMPOSE_PROJECT_NAME}'}}");
+        await AssertRunsAsync("db-app", "old", "--accept", "MeaningChanged");
+    }
+
+    [Fact]
+    public async Task A_key_that_now_takes_effect_runs_no_seed_again()
+    {
+        labels = """{"orch.compose":"keys,one-shot,slow-start"}""";
+        await AssertRunsAsync("db-", "old");
+        Write("compose.yml", Web.Replace("image: x", "image: x, container_name: seed", StringComparison.Ordinal) + "volumes: {v: {name: db-}}");
+        await AssertRefusedAsync("app_web", "--accept MeaningChanged");
     }
 
     [Theory]
@@ -120,7 +136,7 @@ public sealed class FormerReadingTests : IDisposable
             .On("GET /orch/stacks/app/env", $$"""{"Inputs":{"Files":[{{files}}]},"Env":[{{stored}}]}""")
             .On("GET /orch/stacks/app", $$"""
                 {"Services":[{"Name":"app_web","Labels":{{labels}},"TaskTemplate":{"ContainerSpec":{"Env":["PASSWORD={{password}}"],
-                  "Mounts":[{"Type":"volume","Source":"db-","Target":"/v"}] } } }]}
+                  "Mounts":[{"Type":"volume","Source":"db-","Target":"/v"}] }, "Networks":[{"Aliases":["web"]}] } }]}
                 """);
         var ran = await Run.OrchAsync(
             ["-H", $"unix://{engine.Socket}", "stack", "deploy", "-d", "--resolve-image", "never", .. flags, "app"], folder.Path,

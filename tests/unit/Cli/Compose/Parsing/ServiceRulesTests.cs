@@ -10,7 +10,7 @@ namespace Orchestrator.Tests.Unit.Cli.Compose.Parsing;
 /// <summary>The keys are those of the service <c>web</c>, which stands beside a service <c>db</c> in the stack <c>app</c>.</summary>
 public sealed class ServiceRulesTests
 {
-    /// <summary>The service as a release without the rules has deployed it.</summary>
+    /// <summary>The service as Docker's client has deployed it.</summary>
     private static readonly ServiceSpec Released = new()
     {
         Name = "app_web", TaskTemplate = new() { Networks = [new() { Target = "app_default", Aliases = ["web"] }] },
@@ -21,9 +21,11 @@ public sealed class ServiceRulesTests
     [InlineData("deploy: {resources: {limits: {memory: 1G}}}", "keys,one-shot,override,slow-start", RestartCondition.OnFailure)]
     [InlineData("restart: always", "keys,override,slow-start", RestartCondition.Any)]
     [InlineData("ports: ['80:80']", "keys,override,slow-start", null)]
-    [InlineData("deploy: {replicas: 1}", "keys,override", null)]
+    [InlineData("deploy: {replicas: 1}", "keys,one-shot,override,recycled", RestartCondition.OnFailure)]
+    [InlineData("deploy: {labels: {a: b}}", "keys,one-shot,override,recycled,slow-start", RestartCondition.OnFailure)]
+    [InlineData("deploy: {labels: {a: b}}, x-orch: {run: on-change}", "keys,one-shot,override,slow-start", RestartCondition.OnFailure)]
     [InlineData("restart: always, deploy: {replicas: 2}", "keys,override", RestartCondition.Any)]
-    [InlineData("deploy: {labels: {orch.compose: ''}}", "override", null)]
+    [InlineData("deploy: {labels: {orch.compose: ''}}", "keys,override", null)]
     public void A_new_service_follows_Compose_unless_it_is_written_for_a_cluster(string keys, string rules, RestartCondition? restart)
     {
         var web = Web(Read(keys));
@@ -39,48 +41,14 @@ public sealed class ServiceRulesTests
     [InlineData("container_name: shop, links: ['db:store'], external_links: ['a:b'], domainname: shop.example")]
     [InlineData("entrypoint: [], command: [run], mac_address: '02:42:ac:11:65:43', cgroup_parent: mine")]
     [InlineData("network_mode: host, ports: ['80:80'], ipc: host, shm_size: 1G")]
-    public void A_service_of_an_earlier_release_keeps_its_spec(string keys)
-    {
-        var plain = ComposeReader.Read(Inputs(keys, ""));
-        Assert.Equal(ModelJson.Digest(Web(plain)), ModelJson.Digest(Web(Read(keys, Released))));
-    }
-
-    [Fact]
-    public void Only_a_new_service_joins_the_network_of_another()
-    {
-        const string Keys = "network_mode: 'service:db'";
-        Assert.Equal("app_db", Web(Read(Keys)).TaskTemplate.ContainerSpec!.Orch?.NetworkOf);
-        Assert.Equal(ModelJson.Digest(Web(Read("", Released))), ModelJson.Digest(Web(Read(Keys, Released))));
-    }
-
-    [Fact]
-    public void A_service_of_an_earlier_release_keeps_its_own_processes() =>
-        Assert.Equal(ModelJson.Digest(Web(Read("", Released))), ModelJson.Digest(Web(Read("pid: 'service:db'", Released))));
-
-    [Fact]
-    public void A_service_of_an_earlier_release_gets_one_line_that_names_the_switch()
-    {
-        Assert.Equal(
-            ["WARNING: service web was deployed without container_name, and this deploy keeps it that way. "
-                + "To change that, which replaces its tasks, add "
-                + "deploy: {labels: {orch.compose: keys}}"],
-            Read("container_name: shop", Released).Warnings);
-        var switched = Read("container_name: shop, deploy: {labels: {orch.compose: keys}}", Released);
-        Assert.Equal(["web", "shop"], Web(switched).TaskTemplate.Networks[0].Aliases);
-    }
-
-    [Fact]
-    public void An_imported_service_keeps_the_alias_of_its_container_name()
-    {
-        var imported = Released with { TaskTemplate = new() { Networks = [new() { Target = "n", Aliases = ["web", "shop"] }] } };
-        Assert.Equal(["web", "shop"], Web(Read("container_name: shop", imported)).TaskTemplate.Networks[0].Aliases);
-    }
+    [InlineData("network_mode: 'service:db'")]
+    public void A_service_from_Docker_becomes_what_a_first_deploy_in_its_dialect_makes(string keys) => Assert.Equal(
+        ModelJson.Digest(Web(Read(keys, top: "x-orch: {dialect: swarm}")).TaskTemplate), ModelJson.Digest(Web(Read(keys, Released)).TaskTemplate));
 
     [Theory]
     [InlineData("container_name: shop", "container_name: shop")]
     [InlineData("", "deploy: {replicas: 3}")]
     [InlineData("deploy: {replicas: 3}", "")]
-    [InlineData("", "x-orch: {routes: [shop.example]}")]
     public void A_later_deploy_keeps_the_tasks(string first, string second)
     {
         var before = Web(Read(first));
@@ -122,7 +90,7 @@ public sealed class ServiceRulesTests
     [InlineData("domainname: shop.example", "uts: host", "domainname is ignored")]
     [InlineData("network_mode: 'container:vpn'", "", "network_mode is ignored: no service of the deploy has the container_name")]
     [InlineData("network_mode: host", "networks: [default], ports: ['80:80']", "network_mode is ignored: it cannot be host")]
-    [InlineData("network_mode: host", "deploy: {replicas: 2}, ports: ['80:80']", "network_mode is ignored: it cannot be host")]
+    [InlineData("network_mode: host", "deploy: {labels: {a: b}}, ports: ['80:80']", "network_mode is ignored: it cannot be host")]
     [InlineData("network_mode: 'service:db'", "ports: ['80:80']", "network_mode is ignored: the service has networks or ports")]
     [InlineData("network_mode: 'service:gone'", "", "network_mode is ignored: the deploy has no service 'gone'")]
     [InlineData("network_mode: 'service:web'", "", "network_mode is ignored: web would have to start first")]

@@ -15,7 +15,7 @@ public sealed class ChangedDefaultsPlanTests
 
     private static ServiceSpec Create(string stack, string variable) => new()
     {
-        Name = $"{stack}_web", Labels = new Dictionary<string, string> { [StackSpec.NamespaceLabel] = stack },
+        Name = $"{stack}_web", Labels = new Dictionary<string, string> { [StackSpec.NamespaceLabel] = stack, ["orch.compose"] = "keys" },
         TaskTemplate = new() { ContainerSpec = new() { Image = "web", Env = [variable] } },
     };
 }

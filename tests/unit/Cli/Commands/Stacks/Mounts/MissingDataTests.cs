@@ -19,8 +19,8 @@ public sealed class MissingDataTests
     }
 
     [Fact]
-    public async Task The_nodes_make_the_external_volume_of_a_Swarm_file() =>
-        Assert.Equal(0, (await DeployAsync(External + "\nx-orch: {dialect: swarm}", "GET /nodes", "[]")).Code);
+    public async Task A_missing_external_volume_is_refused_in_a_Swarm_file_too() =>
+        Assert.Equal(1, (await DeployAsync(External + "\nx-orch: {dialect: swarm}", "GET /nodes", "[]")).Code);
 
     [Fact]
     public async Task Data_that_was_written_without_a_project_name_is_named()

@@ -113,12 +113,12 @@ public sealed class OwnerTests : MountScene
     }
 
     [Theory]
-    [InlineData("", true)]
-    [InlineData("x-orch: {dialect: swarm}", false)]
-    public async Task Only_a_file_that_states_the_dialect_swarm_gives_up_the_data_of_anonymous_volumes(string top, bool isKept)
+    [InlineData("")]
+    [InlineData("x-orch: {dialect: swarm}")]
+    public async Task Both_dialects_keep_the_data_of_anonymous_volumes(string top)
     {
         await DeployAsync($"{top}\nservices: {{db: {{image: db, deploy: {{replicas: 1}}}}}}");
-        Assert.Equal(isKept ? ["/var/lib/db=volume:app_db_var-lib-db_{{.Task.Slot}}"] : [], Describe("db"));
+        Assert.Equal(["/var/lib/db=volume:app_db_var-lib-db_{{.Task.Slot}}"], Describe("db"));
     }
 
     [Fact]

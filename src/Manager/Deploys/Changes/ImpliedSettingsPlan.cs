@@ -1,0 +1,61 @@
+using Orchestrator.Manager.Deploys.State;
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compose;
+using Orchestrator.Shared.Model.Paths;
+
+namespace Orchestrator.Manager.Deploys.Changes;
+
+/// <summary>
+/// Lets a setting that orch adds, and that makes no difference to the present tasks, wait for the service's next own change. It would
+/// otherwise restart a database for nothing, or run a seed again.
+/// </summary>
+internal static class ImpliedSettingsPlan
+{
+    internal static DeployStack KeepTasks(ClusterState state, DeployStack deploy)
+    {
+        var kept = deploy.Spec.Services
+            .Select(spec => state.ServiceIndex.Named(spec.Name) is { } old ? Keep(state, old, spec) : spec).ToList();
+        if (kept.SequenceEqual(deploy.Spec.Services, ReferenceEqualityComparer.Instance))
+            return deploy;
+        var trial = CommandApplier.DryRun(state, deploy with { Spec = deploy.Spec with { Services = kept }, UserId = null });
+        if (trial.Outcome.Refusal is not null)
+            return deploy;
+        var services = kept.Zip(deploy.Spec.Services, (without, with) => KeepsTasks(without.Name) ? without : with);
+        return deploy with { Spec = deploy.Spec with { Services = [.. services] } };
+
+        bool KeepsTasks(string name) => state.ServiceIndex.Named(name) is { } old
+            && SpecEquivalence.HasSameTasks(old.Spec, trial.State.Services[old.Id].Spec);
+    }
+
+    /// <summary>Returns the same instance if there is nothing to keep.</summary>
+    private static ServiceSpec Keep(ClusterState state, Service old, ServiceSpec spec)
+    {
+        // Without a policy the running tasks restart after every exit, which is all that the word means for them.
+        var gainsPolicy = old.Spec.TaskTemplate.RestartPolicy is null && spec.TaskTemplate.RestartPolicy is not null;
+        if (gainsPolicy && ComposeRules.Has(spec.Labels, ComposeRules.Recycled))
+            return spec with { TaskTemplate = spec.TaskTemplate with { RestartPolicy = null } };
+        var hasOtherGroups = !ListGroups(old.Spec).ToHashSet(StringComparer.Ordinal).SetEquals(ListGroups(spec));
+        return hasOtherGroups && HasCompleted(state, old) ? WithGroupsOf(old.Spec, spec) : spec;
+    }
+
+    private static bool HasCompleted(ClusterState state, Service service) =>
+        state.Tasks.IndexFor(service.Id) is { Counts.Unfinished: 0 } tasks
+        && (tasks.Templates.Any(template => template.DoneSlots > 0) || CompletedVersions.IsHeld(state, service));
+
+    private static IEnumerable<string> ListGroups(ServiceSpec spec) => PlacementGroup.ListMovable(spec).Select(group => group.Name);
+
+    /// <summary>The group of the engine's socket brings Compose's labels.</summary>
+    private static ServiceSpec WithGroupsOf(ServiceSpec old, ServiceSpec spec)
+    {
+        spec = PlacementGroup.ListMovable(spec).Aggregate(spec, (member, group) => group.Remove(member));
+        spec = PlacementGroup.ListMovable(old).Aggregate(spec, (member, group) => group.Add(member));
+        var container = spec.TaskTemplate.ContainerSpec!;
+        var labels = container.Labels.Where(label => !IsOfCompose(label)).Concat(old.TaskTemplate.ContainerSpec!.Labels.Where(IsOfCompose));
+        return spec with { TaskTemplate = spec.TaskTemplate with { ContainerSpec = container with { Labels = labels.ToDictionary() } } };
+
+        static bool IsOfCompose(KeyValuePair<string, string> label) => label.Key.StartsWith("com.docker.compose.", StringComparison.Ordinal);
+    }
+}
