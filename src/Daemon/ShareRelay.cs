@@ -1,4 +1,4 @@
-using Orchestrator.Worker.Volumes.Sharing.Relay;
+using Orchestrator.Worker.Volumes.SharedFolders.Relay;
 
 namespace Orchestrator.Daemon;
 

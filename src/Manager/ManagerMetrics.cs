@@ -1,9 +1,10 @@
 using System.Globalization;
-using Orchestrator.Manager.Acme;
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.Dispatch;
+using Orchestrator.Manager.Previews.State;
 using Orchestrator.Manager.Problems;
 using Orchestrator.Manager.Raft.Node;
+using Orchestrator.Manager.Routes.Acme;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Proposals;
 using Orchestrator.Manager.State.Tables;

@@ -3,7 +3,6 @@ using Microsoft.Win32.SafeHandles;
 using Orchestrator.Linux;
 using Orchestrator.Proxy.Control;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Proxy;

@@ -3,8 +3,8 @@ using Orchestrator.Proxy.Forwarding;
 using Orchestrator.Proxy.Guards;
 using Orchestrator.Proxy.Routing;
 using Orchestrator.Proxy.Storage;
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Proxy;

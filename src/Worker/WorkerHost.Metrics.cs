@@ -2,7 +2,7 @@ using Orchestrator.Runtime.Cgroups;
 using Orchestrator.Shared.Metrics;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
-using Orchestrator.Worker.Agent;
+using Orchestrator.Worker.Agent.Disks;
 using Orchestrator.Worker.Agent.Load;
 using Orchestrator.Worker.Agent.Tasks;
 using Orchestrator.Worker.Engine;

@@ -9,7 +9,7 @@ using Orchestrator.Cli.Local;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Templates;
+using Orchestrator.Shared.Templates;
 
 namespace Orchestrator.Cli.Commands;
 

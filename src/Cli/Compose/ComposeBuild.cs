@@ -1,6 +1,6 @@
 using Orchestrator.Cli.Compose.Parsing;
+using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compose;
 
 namespace Orchestrator.Cli.Compose;
 

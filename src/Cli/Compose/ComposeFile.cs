@@ -2,11 +2,11 @@ using Orchestrator.Cli.Compose.Parsing;
 using Orchestrator.Cli.Compose.Questions;
 using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Cli.Compose.Values;
+using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Changes;
-using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Volumes.Csi;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Cli.Compose;
 

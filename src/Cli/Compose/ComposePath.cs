@@ -1,7 +1,7 @@
 using Orchestrator.Cli.Compose.Parsing;
-using Orchestrator.Shared.Model.Compose;
-using Orchestrator.Shared.Model.Paths;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Compose;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Cli.Compose;
 

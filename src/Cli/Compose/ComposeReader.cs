@@ -3,11 +3,11 @@ using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Cli.Compose.Loading;
 using Orchestrator.Cli.Compose.Merging;
 using Orchestrator.Cli.Compose.Parsing;
-using Orchestrator.Cli.Compose.Previews;
 using Orchestrator.Cli.Compose.Syntax;
+using Orchestrator.Cli.Previews;
+using Orchestrator.Shared.Compose;
+using Orchestrator.Shared.Masking;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compose;
-using Orchestrator.Shared.Model.Masking;
 
 namespace Orchestrator.Cli.Compose;
 

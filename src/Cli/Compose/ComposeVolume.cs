@@ -1,5 +1,5 @@
 using Orchestrator.Cli.Compose.Parsing;
-using Orchestrator.Shared.Model.Compose;
+using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Model.Volumes.Csi;
 
 namespace Orchestrator.Cli.Compose;

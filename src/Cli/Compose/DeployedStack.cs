@@ -1,5 +1,5 @@
+using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compose;
 
 namespace Orchestrator.Cli.Compose;
 

@@ -1,12 +1,12 @@
 using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Cli.Compose.Questions;
 using Orchestrator.Cli.Compose.Syntax;
+using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Changes;
-using Orchestrator.Shared.Model.Compose;
-using Orchestrator.Shared.Model.Failures;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Verdicts;
 
 namespace Orchestrator.Cli.Compose;
 

@@ -1,8 +1,9 @@
 using System.Text;
+using Orchestrator.Shared.Changes;
+using Orchestrator.Shared.Masking;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Changes;
-using Orchestrator.Shared.Model.Masking;
-using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Routes;
 
 namespace Orchestrator.Cli.Compose;
 

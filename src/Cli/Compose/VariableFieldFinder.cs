@@ -1,5 +1,6 @@
 using System.Text;
 using Orchestrator.Cli.Compose.Conversion;
+using Orchestrator.Shared.Changes;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.Model.Json;

@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Templates;
+using Orchestrator.Shared.Templates;
 
 namespace Orchestrator.Cli.Output;
 

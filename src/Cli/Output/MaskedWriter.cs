@@ -1,5 +1,5 @@
 using System.Text;
-using Orchestrator.Shared.Model.Masking;
+using Orchestrator.Shared.Masking;
 
 namespace Orchestrator.Cli.Output;
 

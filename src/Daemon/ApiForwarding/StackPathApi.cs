@@ -1,12 +1,12 @@
 using Microsoft.AspNetCore.Http.Features;
 using Orchestrator.Manager.Api;
+using Orchestrator.Manager.ProjectFiles.Api;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
-using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Streams;
-using Orchestrator.Worker.Engine.Containers.Paths;
-using Orchestrator.Worker.Images.Paths;
+using Orchestrator.Worker.Engine.ProjectFiles;
+using Orchestrator.Worker.Images.ProjectFiles;
 
 namespace Orchestrator.Daemon.ApiForwarding;
 

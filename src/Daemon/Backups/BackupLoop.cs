@@ -2,8 +2,9 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Daemon.Settings;
 using Orchestrator.Linux;
 using Orchestrator.Manager.Api;
+using Orchestrator.Manager.Backups.Api;
+using Orchestrator.Manager.Backups.State;
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Backups;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model.Engine;
 

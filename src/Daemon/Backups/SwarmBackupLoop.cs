@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Orchestrator.Manager;
+using Orchestrator.Manager.Backups.State;
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Backups;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;

@@ -1,8 +1,8 @@
 using Orchestrator.Daemon.Registry;
 using Orchestrator.Manager.Api;
+using Orchestrator.Manager.Backups.State;
 using Orchestrator.Manager.Images;
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Backups;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Protocol;

@@ -1,11 +1,11 @@
 using Orchestrator.Daemon.Roles;
 using Orchestrator.Manager;
+using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Changes;
-using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Paths;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Daemon.Builds;
 

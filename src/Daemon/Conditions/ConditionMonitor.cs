@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Orchestrator.Daemon.Disks;
 using Orchestrator.Daemon.Membership;
 using Orchestrator.Linux;
 using Orchestrator.Manager;
@@ -6,9 +7,9 @@ using Orchestrator.Manager.Api;
 using Orchestrator.Runtime.Cgroups;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Masking;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Worker.Agent.Volumes;
 
 namespace Orchestrator.Daemon.Conditions;

@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Orchestrator.Worker;
-using Orchestrator.Worker.Eviction.Disks;
-using Orchestrator.Worker.Quotas;
+using Orchestrator.Worker.Disks;
 
 namespace Orchestrator.Daemon.Host;
 

@@ -1,7 +1,7 @@
-using Orchestrator.Manager.Api;
+using Orchestrator.Manager.Backups.Api;
+using Orchestrator.Manager.Backups.State;
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Backups;
-using Orchestrator.Manager.Volumes.Api;
+using Orchestrator.Manager.Users.Api;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 

@@ -4,7 +4,7 @@ using Orchestrator.Manager;
 using Orchestrator.Manager.Api;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
-using Orchestrator.Worker.Cleanup;
+using Orchestrator.Worker.Disks;
 using Orchestrator.Worker.Images;
 
 namespace Orchestrator.Daemon.Membership;

@@ -2,11 +2,11 @@ using Orchestrator.Daemon.ApiForwarding;
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Masking;
+using Orchestrator.Shared.Masking;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Masking;
-using Orchestrator.Shared.Model.Networking;
 using Orchestrator.Shared.Model.Users;
+using Orchestrator.Shared.Networking;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Security;
 

@@ -2,11 +2,11 @@ using Orchestrator.Daemon.Identity;
 using Orchestrator.Daemon.Roles;
 using Orchestrator.Daemon.Takeover;
 using Orchestrator.Manager.Api;
+using Orchestrator.Manager.Backups.State;
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Backups;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Failures;
+using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Daemon.Membership;

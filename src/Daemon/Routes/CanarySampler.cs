@@ -1,6 +1,5 @@
 using Orchestrator.Proxy;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Daemon.Routes;

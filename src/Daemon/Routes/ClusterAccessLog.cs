@@ -6,7 +6,6 @@ using Orchestrator.Manager.State;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
-using Orchestrator.Shared.Model.Routes;
 
 namespace Orchestrator.Daemon.Routes;
 

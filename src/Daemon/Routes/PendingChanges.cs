@@ -1,4 +1,4 @@
-using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Daemon.Routes;

@@ -2,7 +2,7 @@ using System.Globalization;
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Proxy;
 using Orchestrator.Shared.Http;
-using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Daemon.Routes;
 

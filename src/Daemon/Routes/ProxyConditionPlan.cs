@@ -1,5 +1,6 @@
 using Orchestrator.Proxy;
-using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Routes;
 
 namespace Orchestrator.Daemon.Routes;
 

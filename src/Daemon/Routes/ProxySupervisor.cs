@@ -2,8 +2,8 @@ using Orchestrator.Linux;
 using Orchestrator.Proxy;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Protocol;
+using Orchestrator.Shared.Routes;
 using Orchestrator.Worker.Agent;
 using Orchestrator.Worker.Network.Host;
 

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Orchestrator.Proxy;
 using Orchestrator.Shared.Metrics;
-using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Daemon.Routes;
 

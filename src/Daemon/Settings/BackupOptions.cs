@@ -1,4 +1,4 @@
-using Orchestrator.Manager.State.Backups;
+using Orchestrator.Manager.Backups.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Streams;
 

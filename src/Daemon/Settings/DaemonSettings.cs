@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Validation;
 using Orchestrator.Shared.Security;
+using Orchestrator.Shared.Validation;
 
 namespace Orchestrator.Daemon.Settings;
 

@@ -1,6 +1,6 @@
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Validation;
+using Orchestrator.Shared.Validation;
 using Orchestrator.Worker.Engine.Containers.Cdi;
 
 namespace Orchestrator.Daemon.Settings;

@@ -4,8 +4,8 @@ using Orchestrator.Manager.Raft.Storage;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Validation;
 using Orchestrator.Shared.Security;
+using Orchestrator.Shared.Validation;
 using Orchestrator.Worker.Engine.Containers.Plan;
 using Orchestrator.Worker.Images.Registry;
 

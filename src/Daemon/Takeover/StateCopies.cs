@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
+using Orchestrator.Manager.Backups.State;
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Backups;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Security;

@@ -1,8 +1,8 @@
 using Orchestrator.Daemon.ApiForwarding;
 using Orchestrator.Daemon.Identity;
 using Orchestrator.Daemon.Roles;
+using Orchestrator.Manager.Backups.State;
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Backups;
 using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;

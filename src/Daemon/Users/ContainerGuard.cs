@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Daemon.ApiForwarding;
 using Orchestrator.Manager.Api;
+using Orchestrator.Manager.Users.Api;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;

@@ -2,9 +2,10 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Daemon.Settings;
-using Orchestrator.Manager.Api;
+using Orchestrator.Manager.Routes.Api;
+using Orchestrator.Manager.Routes.State;
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Routes;
+using Orchestrator.Manager.Users.Api;
 
 namespace Orchestrator.Daemon.Users;
 

@@ -1,4 +1,5 @@
 using Orchestrator.Manager.Problems;
+using Orchestrator.Manager.Standbys.Problems;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;

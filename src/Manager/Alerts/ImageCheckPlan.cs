@@ -1,3 +1,4 @@
+using Orchestrator.Manager.Previews.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;

@@ -1,5 +1,5 @@
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Users;
+using Orchestrator.Manager.Users.State;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model.Users;
 

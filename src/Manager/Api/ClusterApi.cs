@@ -1,12 +1,14 @@
 using Microsoft.Extensions.Logging;
+using Orchestrator.Manager.Backups.Api;
 using Orchestrator.Manager.Deploys.Api;
+using Orchestrator.Manager.Routes.Api;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Images;
+using Orchestrator.Manager.Users.Api;
 using Orchestrator.Manager.Volumes.Api;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Shared.Protocol;
 

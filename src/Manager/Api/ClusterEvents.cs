@@ -1,4 +1,4 @@
-using Orchestrator.Manager.Deploys.State;
+using Orchestrator.Manager.Previews.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.Volumes.Api;
@@ -6,8 +6,8 @@ using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Alerts;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Scheduling;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Scheduling;
 
 namespace Orchestrator.Manager.Api;
 

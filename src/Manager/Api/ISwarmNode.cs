@@ -1,3 +1,4 @@
+using Orchestrator.Manager.Backups.State;
 using Orchestrator.Manager.Problems;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Images;
@@ -40,12 +41,12 @@ public interface ISwarmNode
     Task<NodeId> InitAsync(SwarmInitRequest request, CancellationToken stop);
 
     /// <summary>Makes this node the only manager of a cluster that continues from a backup.</summary>
-    /// <exception cref="State.Backups.BackupException">The backup cannot be opened.</exception>
+    /// <exception cref="BackupException">The backup cannot be opened.</exception>
     /// <exception cref="Shared.Http.ApiException">The node is in a cluster already, or the request is not valid.</exception>
     Task<SwarmRestoreReply> RestoreAsync(SwarmRestoreRequest request, CancellationToken stop);
 
     /// <summary>Makes this node the only manager of its cluster, in place of the one other manager.</summary>
-    /// <exception cref="State.Backups.BackupException">A worker's copy of the state cannot be opened.</exception>
+    /// <exception cref="BackupException">A worker's copy of the state cannot be opened.</exception>
     /// <exception cref="Shared.Http.ApiException">The node has no state, or its cluster has a leader.</exception>
     Task<TakeoverReply> TakeOverAsync(TakeoverRequest request, CancellationToken stop);
 

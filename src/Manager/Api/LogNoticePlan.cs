@@ -1,7 +1,7 @@
-using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Failures;
+using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Manager.Api;
 

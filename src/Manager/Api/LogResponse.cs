@@ -4,7 +4,7 @@ using System.Text;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Failures;
+using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Manager.Api;
 

@@ -1,9 +1,10 @@
 using System.Security.Cryptography;
-using Orchestrator.Manager.State;
-using Orchestrator.Shared.Model;
 using Orchestrator.Manager.Deploys.Api;
+using Orchestrator.Manager.Routes.Api;
+using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Api;
 

@@ -1,5 +1,5 @@
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Networking;
+using Orchestrator.Shared.Networking;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Api;

@@ -1,8 +1,8 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Networking;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Networking;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Manager.Api;
 

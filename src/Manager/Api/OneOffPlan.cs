@@ -1,5 +1,5 @@
-using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Templates;
+using Orchestrator.Manager.Previews.State;
+using Orchestrator.Manager.SharedFolders.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Images;
 using Orchestrator.Manager.State.Networking;
@@ -8,10 +8,13 @@ using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Networking;
-using Orchestrator.Shared.Model.Scheduling;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Networking;
 using Orchestrator.Shared.Protocol;
+using Orchestrator.Shared.Scheduling;
+using Orchestrator.Shared.Templates;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Manager.Api;
 

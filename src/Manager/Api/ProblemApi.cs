@@ -1,10 +1,11 @@
 using Orchestrator.Manager.Problems;
+using Orchestrator.Manager.Standbys.Problems;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Masking;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Failures;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Users;

@@ -4,7 +4,7 @@ using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Manager.Api;
 

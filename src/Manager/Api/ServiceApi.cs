@@ -2,15 +2,18 @@ using System.Security.Cryptography;
 using Orchestrator.Manager.Deploys.Api;
 using Orchestrator.Manager.Deploys.Changes;
 using Orchestrator.Manager.Problems;
+using Orchestrator.Manager.Routes.Api;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Tasks;
-using Orchestrator.Manager.State.Users;
+using Orchestrator.Manager.Users.Changes;
+using Orchestrator.Manager.Users.State;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Settings;
+using Orchestrator.Shared.Scheduling;
+using Orchestrator.Shared.Settings;
 
 namespace Orchestrator.Manager.Api;
 

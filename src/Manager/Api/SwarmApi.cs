@@ -1,11 +1,11 @@
-using Orchestrator.Manager.DnsRecords;
-using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Routes;
 using System.Security.Cryptography;
+using Orchestrator.Manager.Routes.DnsRecords;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Routes;
 using Orchestrator.Shared.Security;
 
 namespace Orchestrator.Manager.Api;

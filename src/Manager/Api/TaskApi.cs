@@ -3,7 +3,7 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Networking;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Networking;
+using Orchestrator.Shared.Networking;
 
 namespace Orchestrator.Manager.Api;
 

@@ -2,9 +2,10 @@ using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.Orchestration;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Tasks;
+using Orchestrator.Shared.Masking;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Failures;
 using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Shared.Verdicts;
 
 namespace Orchestrator.Manager.Deploys;
 

@@ -1,5 +1,7 @@
 using Orchestrator.Manager.Deploys.Problems;
 using Orchestrator.Manager.Deploys.State;
+using Orchestrator.Manager.ProjectFiles;
+using Orchestrator.Manager.ProjectFiles.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;

@@ -1,6 +1,6 @@
 using Orchestrator.Manager.Problems;
+using Orchestrator.Manager.Routes.State;
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Routes;
 
 namespace Orchestrator.Manager.Deploys;
 

@@ -6,7 +6,7 @@ using Orchestrator.Manager.State.History;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
-using Orchestrator.Shared.Model.Settings;
+using Orchestrator.Shared.Settings;
 using static Orchestrator.Shared.Model.Problems.ProblemTypes;
 
 namespace Orchestrator.Manager.Deploys;

@@ -1,7 +1,7 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Floating;
 using Orchestrator.Manager.State.Tables;
-using Orchestrator.Manager.State.Users;
+using Orchestrator.Manager.Users.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Networking;
 using Orchestrator.Shared.Protocol;

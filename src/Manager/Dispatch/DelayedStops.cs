@@ -1,6 +1,6 @@
 using Orchestrator.Manager.Dispatch.Endpoints;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Routes;
 
 namespace Orchestrator.Manager.Dispatch;
 

@@ -5,7 +5,7 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Floating;
 using Orchestrator.Manager.State.Networking;
 using Orchestrator.Manager.State.Tasks;
-using Orchestrator.Manager.State.Users;
+using Orchestrator.Manager.Users.State;
 using Orchestrator.Manager.Volumes.Dispatch;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;

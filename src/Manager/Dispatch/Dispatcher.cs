@@ -1,10 +1,12 @@
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
-using Orchestrator.Manager.Dispatch.Quotas;
+using Orchestrator.Manager.Backups.Dispatch;
+using Orchestrator.Manager.Backups.State;
+using Orchestrator.Manager.Disks.Dispatch;
+using Orchestrator.Manager.Routes.State;
+using Orchestrator.Manager.Standbys.Dispatch;
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Routes;
 using Orchestrator.Manager.Volumes.Dispatch;
-using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;

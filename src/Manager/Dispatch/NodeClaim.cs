@@ -1,5 +1,5 @@
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Failures;
+using Orchestrator.Shared.Verdicts;
 
 namespace Orchestrator.Manager.Dispatch;
 

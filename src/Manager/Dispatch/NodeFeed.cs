@@ -1,16 +1,17 @@
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
-using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.Dispatch.Endpoints;
-using Orchestrator.Manager.Dispatch.Routes;
+using Orchestrator.Manager.Previews.State;
+using Orchestrator.Manager.ProjectFiles.State;
+using Orchestrator.Manager.Routes.Dispatch;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Networking;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.Dispatch;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
-using Orchestrator.Shared.Model.Settings;
 using Orchestrator.Shared.Protocol;
+using Orchestrator.Shared.Settings;
 
 namespace Orchestrator.Manager.Dispatch;
 

@@ -2,7 +2,7 @@ using Orchestrator.Manager.Dispatch.Endpoints;
 using Orchestrator.Manager.State.Images;
 using Orchestrator.Manager.State.Networking;
 using Orchestrator.Manager.State.Tables;
-using Orchestrator.Manager.State.Users;
+using Orchestrator.Manager.Users.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 

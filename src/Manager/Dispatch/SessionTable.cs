@@ -3,9 +3,9 @@ using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.State.Proposals;
 using Orchestrator.Shared.Metrics;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Failures;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
+using Orchestrator.Shared.Verdicts;
 
 namespace Orchestrator.Manager.Dispatch;
 

@@ -1,14 +1,14 @@
-using Orchestrator.Manager.State.Routes;
 using Orchestrator.Manager.Deploys.State;
+using Orchestrator.Manager.Routes.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Scheduling;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Shared.Protocol;
+using Orchestrator.Shared.Scheduling;
 
 namespace Orchestrator.Manager.Dispatch;
 

@@ -2,8 +2,8 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Images;
 using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Scheduling;
 using Orchestrator.Shared.Protocol;
+using Orchestrator.Shared.Scheduling;
 
 namespace Orchestrator.Manager.Images;
 

@@ -6,11 +6,11 @@ using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.Leadership;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Failures;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Networking;
-using Orchestrator.Shared.Model.Settings;
-using Orchestrator.Shared.Model.Volumes.Csi;
+using Orchestrator.Shared.Networking;
+using Orchestrator.Shared.Settings;
+using Orchestrator.Shared.Verdicts;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Manager.Leadership;
 

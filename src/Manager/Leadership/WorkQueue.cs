@@ -7,7 +7,7 @@ using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.Leadership;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.SharedFolders;
 
 namespace Orchestrator.Manager.Leadership;
 
@@ -173,8 +173,8 @@ internal sealed class WorkQueue
         (Volumes, IsRebalanceDirty) = (new(), true);
 
         // A new leader may find a shared folder without a record.
-        var shared = State.Services.Values.Select(service => service.Spec.TaskTemplate).Where(SharedFolders.AreMountedBy);
-        foreach (var name in State.Volumes.Keys.Concat(shared.SelectMany(SharedFolders.Names)))
+        var shared = State.Services.Values.Select(service => service.Spec.TaskTemplate).Where(SharedFolderMounts.AreMountedBy);
+        foreach (var name in State.Volumes.Keys.Concat(shared.SelectMany(SharedFolderMounts.Names)))
             Volumes.Add(name);
         foreach (var id in State.Services.Keys)
             Dirty(id, busy).Add(new SlotRangeKey(id));

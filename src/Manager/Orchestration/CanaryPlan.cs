@@ -1,7 +1,7 @@
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Networking;
-using Orchestrator.Shared.Model.Scheduling;
+using Orchestrator.Shared.Networking;
+using Orchestrator.Shared.Scheduling;
 
 namespace Orchestrator.Manager.Orchestration;
 

@@ -1,8 +1,8 @@
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Failures;
-using Orchestrator.Shared.Model.Scheduling;
+using Orchestrator.Shared.Scheduling;
+using Orchestrator.Shared.Verdicts;
 
 namespace Orchestrator.Manager.Orchestration;
 

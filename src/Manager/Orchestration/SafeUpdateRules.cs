@@ -3,12 +3,12 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
+using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compose;
-using Orchestrator.Shared.Model.Networking;
-using Orchestrator.Shared.Model.Paths;
-using Orchestrator.Shared.Model.Scheduling;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Networking;
+using Orchestrator.Shared.ProjectFiles;
+using Orchestrator.Shared.Scheduling;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Manager.Orchestration;
 

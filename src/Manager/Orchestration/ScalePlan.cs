@@ -2,8 +2,8 @@ using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Scheduling;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Scheduling;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Manager.Orchestration;
 

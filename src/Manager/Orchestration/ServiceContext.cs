@@ -9,9 +9,9 @@ using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.Orchestration;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Networking;
-using Orchestrator.Shared.Model.Scheduling;
-using Orchestrator.Shared.Model.Settings;
+using Orchestrator.Shared.Networking;
+using Orchestrator.Shared.Scheduling;
+using Orchestrator.Shared.Settings;
 
 namespace Orchestrator.Manager.Orchestration;
 

@@ -4,9 +4,9 @@ using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Failures;
-using Orchestrator.Shared.Model.Networking;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Networking;
+using Orchestrator.Shared.SharedFolders;
+using Orchestrator.Shared.Verdicts;
 
 namespace Orchestrator.Manager.Orchestration;
 
@@ -93,7 +93,7 @@ internal sealed class Slot
     {
         var kept = after is not null && Context.KeepsVersionOf(after) ? after : null;
         var template = kept?.Spec ?? Service.Spec.TaskTemplate;
-        desired = OwnedVolumes(template).Any() || SharedFolders.AreMountedBy(template) ? TaskState.Ready : desired;
+        desired = OwnedVolumes(template).Any() || SharedFolderMounts.AreMountedBy(template) ? TaskState.Ready : desired;
         return new(Context.NextTaskId(), Service.Id, Service.SpecVersion.Index, Id.Number, Id.Node, desired)
         {
             TemplateOf = kept?.Id,

@@ -1,7 +1,7 @@
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Failures;
+using Orchestrator.Shared.Verdicts;
 
 namespace Orchestrator.Manager.Orchestration;
 

@@ -4,7 +4,7 @@ using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.Orchestration;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.SharedFolders;
 
 namespace Orchestrator.Manager.Orchestration;
 
@@ -23,7 +23,7 @@ internal static class StartPlan
         {
             if (task.DesiredState != TaskState.Ready || task.Status.State.IsTerminal())
                 continue;
-            waitsForVolumes |= SharedFolders.AreMountedBy(task.Spec); // the record of a shared folder names no slot to wake
+            waitsForVolumes |= SharedFolderMounts.AreMountedBy(task.Spec); // the record of a shared folder names no slot to wake
             if (task.NotBefore > context.Now)
             {
                 wake = Decision.Earlier(wake, task.NotBefore);

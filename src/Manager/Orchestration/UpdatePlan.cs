@@ -1,10 +1,10 @@
+using Orchestrator.Manager.Routes.State;
 using Orchestrator.Manager.State.Commands;
-using Orchestrator.Manager.State.Routes;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Settings;
+using Orchestrator.Shared.Settings;
 
 namespace Orchestrator.Manager.Orchestration;
 

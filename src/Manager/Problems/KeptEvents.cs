@@ -2,8 +2,9 @@ using System.Globalization;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
-using Orchestrator.Shared.Model.Scheduling;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Scheduling;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Manager.Problems;
 

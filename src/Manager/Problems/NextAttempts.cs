@@ -2,7 +2,7 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Failures;
+using Orchestrator.Shared.Verdicts;
 
 namespace Orchestrator.Manager.Problems;
 

@@ -2,9 +2,9 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Failures;
 using Orchestrator.Shared.Model.Problems;
-using Orchestrator.Shared.Model.Settings;
+using Orchestrator.Shared.Settings;
+using Orchestrator.Shared.Verdicts;
 
 namespace Orchestrator.Manager.Problems;
 

@@ -1,10 +1,13 @@
 using System.Globalization;
+using Orchestrator.Manager.Backups.State;
 using Orchestrator.Manager.Deploys.Problems;
 using Orchestrator.Manager.Deploys.State;
+using Orchestrator.Manager.Previews.Problems;
+using Orchestrator.Manager.Routes.Problems;
+using Orchestrator.Manager.Routes.State;
+using Orchestrator.Manager.Standbys.Problems;
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Backups;
 using Orchestrator.Manager.State.Masking;
-using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.Volumes.Problems;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Changes;

@@ -2,9 +2,9 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Networking;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Failures;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Shared.Verdicts;
 
 namespace Orchestrator.Manager.Problems;
 
@@ -41,14 +41,14 @@ internal sealed class ProgressCounts(ClusterState state, Service service)
             || (service.AutoscaleStatus is not null && index.SlotsWithErrors.Count > 0)
             || (service.Spec.Mode.IsGlobal && isSettled && outdated > 0)
             ? CountTasks()
-            : new((ulong)(running - CountLost()), (ulong)finished, ServiceProgress.DesiredFor(service, unplaced: 0));
+            : new((ulong)(running - CountLost()), (ulong)finished, ProgressPlan.DesiredFor(service, unplaced: 0));
     }
 
     /// <summary>Whether the task was made from the service's present template and target ports, or for a job's present run.</summary>
     internal bool IsUpToDate(ServiceTask task) =>
         service.Spec.Mode.IsJob ? JobTasks.IsOfPresentRun(service, task) : IsPresent(task.Spec) && !FormerTargets.AreUsedBy(service, task);
 
-    internal ServiceProgress CountTasks() => ServiceProgress.Count(
+    internal ServiceProgress CountTasks() => ProgressPlan.Count(
         service,
         state.Tasks.IndexFor(service.Id).Slots.Keys.Select(slot => state.Tasks.InSlot(service.Id, slot).Where(Counts).ToList()));
 

@@ -3,8 +3,8 @@ using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.Problems;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Failures;
 using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Shared.Verdicts;
 
 namespace Orchestrator.Manager.Problems;
 

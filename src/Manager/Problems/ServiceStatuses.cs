@@ -1,8 +1,8 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Tasks;
+using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compose;
-using Orchestrator.Shared.Model.Scheduling;
+using Orchestrator.Shared.Scheduling;
 
 namespace Orchestrator.Manager.Problems;
 

@@ -3,8 +3,10 @@ using Orchestrator.Manager.Deploys.Problems;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.Volumes.Problems;
+using Orchestrator.Shared.Masking;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Shared.Verdicts;
 
 namespace Orchestrator.Manager.Problems;
 
@@ -28,8 +30,8 @@ internal sealed class SuspectService
         state.ServiceHistories.GetValueOrDefault(service.Id)?.Newest.Stamp.Cause == RevisionCause.AutomaticRollback;
 
     internal bool HasNothingToRemember(DateTimeOffset now) =>
-        Slots.Count == 0 && last is null && !isUnserved && now - failedAt >= SlotJudge.CrashLoopWindow
-        && !(now - Deadline.SeenAt < SlotJudge.CrashLoopWindow);
+        Slots.Count == 0 && last is null && !isUnserved && now - failedAt >= FailureStreak.Window
+        && !(now - Deadline.SeenAt < FailureStreak.Window);
 
     /// <inheritdoc cref="ServiceProblems.List"/>
     internal IEnumerable<ClusterProblem> List(ClusterState state, Service service, DateTimeOffset now, ISet<string> unknown)

@@ -3,9 +3,10 @@ using Orchestrator.Manager.Scheduling;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Paths;
-using Orchestrator.Shared.Model.Scheduling;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.ProjectFiles;
+using Orchestrator.Shared.Scheduling;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Manager.Rebalancing;
 

@@ -6,8 +6,8 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Scheduling;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Scheduling;
 
 namespace Orchestrator.Manager.Rebalancing;
 

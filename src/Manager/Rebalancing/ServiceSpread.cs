@@ -4,7 +4,6 @@ using Orchestrator.Manager.Scheduling;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Scheduling;
 
 namespace Orchestrator.Manager.Rebalancing;
 

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Images;
-using Orchestrator.Manager.State.Users;
+using Orchestrator.Manager.Users.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Protocol;

@@ -3,8 +3,8 @@ using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Networking;
-using Orchestrator.Shared.Model.Scheduling;
+using Orchestrator.Shared.Networking;
+using Orchestrator.Shared.Scheduling;
 
 namespace Orchestrator.Manager.Scheduling;
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using Orchestrator.Manager.SharedFolders.State;
 using Orchestrator.Manager.State.Networking;
 using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.Volumes.Scheduling;
@@ -8,8 +9,9 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Networking;
 using Orchestrator.Shared.Model.Problems;
-using Orchestrator.Shared.Model.Scheduling;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Scheduling;
+using Orchestrator.Shared.SharedFolders;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Manager.Scheduling;
 
@@ -45,7 +47,7 @@ internal sealed record Filter(
             { Cause = ProblemTypes.TaskConstraintsUnmet },
         new(HasPlugins, (task, n) => $"missing plugin on {Nodes(n)}: {string.Join(", ", VolumeDrivers.PluginsOf(task.Spec))}")
             { Cause = ProblemTypes.TaskPluginMissing },
-        new(MountsSharedFolders, (_, n) => $"no GlusterFS for shared folders on {Nodes(n)}: {SharedFolders.InstallAdvice}"),
+        new(MountsSharedFolders, (_, n) => $"no GlusterFS for shared folders on {Nodes(n)}: {SharedFolderMounts.InstallAdvice}"),
         new(ExternalVolumeFit.Tests, (_, n) => $"missing external volume on {Nodes(n)}") { Details = ExternalVolumeFit.Explain },
         new((task, set) => set.ClusterVolumes.Tests(task), (_, n) => $"cluster volume not available on {Nodes(n)}")
         {
@@ -141,7 +143,7 @@ internal sealed record Filter(
         select Cached(set, "plugin", plugin, node => VolumeDrivers.Has(node.Node.Description, plugin));
 
     private static IEnumerable<NodeTest> MountsSharedFolders(ServiceTask task, CandidateSet set) =>
-        SharedFolders.AreMountedBy(task.Spec) ? [(node, _) => SharedFolderRules.HasProgram(node.Node)] : [];
+        SharedFolderMounts.AreMountedBy(task.Spec) ? [(node, _) => SharedFolderRules.HasProgram(node.Node)] : [];
 
     private static IEnumerable<NodeTest> HasPlatform(ServiceTask task, CandidateSet set)
     {

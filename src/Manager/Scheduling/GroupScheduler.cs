@@ -4,7 +4,6 @@ using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.Scheduling;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
-using Orchestrator.Shared.Model.Scheduling;
 
 namespace Orchestrator.Manager.Scheduling;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Numerics;
-using Orchestrator.Shared.Model.Scheduling;
+using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Scheduling;
 

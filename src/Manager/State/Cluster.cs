@@ -7,6 +7,7 @@ using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Proposals;
 using Orchestrator.Manager.State.Tables;
+using Orchestrator.Manager.Users.State;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 

@@ -1,13 +1,15 @@
 using System.Collections.Immutable;
 using Orchestrator.Manager.Deploys.State;
+using Orchestrator.Manager.Previews.State;
+using Orchestrator.Manager.ProjectFiles.State;
+using Orchestrator.Manager.Routes.State;
+using Orchestrator.Manager.Routes.State.Certificates;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.History;
 using Orchestrator.Manager.State.Nodes;
-using Orchestrator.Manager.State.Quotas;
-using Orchestrator.Manager.State.RouteCertificates;
-using Orchestrator.Manager.State.Routes;
 using Orchestrator.Manager.State.Tables;
-using Orchestrator.Manager.State.Users;
+using Orchestrator.Manager.Users.State;
+using Orchestrator.Manager.Users.State.Quotas;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Alerts;
@@ -33,7 +35,7 @@ public sealed record ClusterState
     /// <summary>Index of the last log entry applied.</summary>
     public ulong Index { get; init; }
 
-    /// <summary>The last entry that may have changed what a user may do (<see cref="Apply.RightsFence"/>). Null: unknown.</summary>
+    /// <summary>The last entry that may have changed what a user may do (<see cref="RightsFence"/>). Null: unknown.</summary>
     internal ulong? PolicyIndex { get; init; }
 
     /// <summary>The time at which this manager began to lead. Never stored: the control loop sets it in the states that it plans.</summary>

@@ -1,10 +1,11 @@
 using Orchestrator.Manager.Scheduling;
+using Orchestrator.Manager.Standbys;
+using Orchestrator.Manager.Standbys.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Scheduling;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Volumes;

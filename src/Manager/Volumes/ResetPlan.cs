@@ -1,3 +1,4 @@
+using Orchestrator.Manager.Standbys;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;

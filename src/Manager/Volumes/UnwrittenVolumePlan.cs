@@ -1,6 +1,6 @@
 using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.Volumes.State;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Volumes;
 using static Orchestrator.Manager.Volumes.State.UnwrittenVolumeRules;
 
 namespace Orchestrator.Manager.Volumes;

@@ -1,3 +1,6 @@
+using Orchestrator.Manager.Backups;
+using Orchestrator.Manager.Moves;
+using Orchestrator.Manager.Standbys;
 using Orchestrator.Manager.Volumes.State;
 
 namespace Orchestrator.Manager.Volumes;

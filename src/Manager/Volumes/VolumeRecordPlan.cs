@@ -1,12 +1,16 @@
+using Orchestrator.Manager.ProjectFiles.State;
+using Orchestrator.Manager.SharedFolders;
+using Orchestrator.Manager.SharedFolders.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.State.Tasks;
-using Orchestrator.Manager.Volumes.Sharing;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Scheduling;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Scheduling;
+using Orchestrator.Shared.SharedFolders;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Manager.Volumes;
 
@@ -35,7 +39,7 @@ internal static class VolumeRecordPlan
             return volume.Policy.Backup is { } kept
                 ? volume with { Policy = volume.Policy with { Backup = kept with { Schedule = null, Verify = null } } } : volume;
         var options = offered.Find(o => o.Labels.Any(VolumeLabels.IsOwnSetting))
-            ?? offered.Find(o => SharedFolders.AreNamedBy(o.Labels)) ?? offered[0];
+            ?? offered.Find(o => SharedFolderMounts.AreNamedBy(o.Labels)) ?? offered[0];
         var policy = VolumeLabels.Parse(options.Labels);
         if (volume.CopiesKeptUntil is not null && policy.Copies < volume.Policy.Copies)
             policy = VolumeLabels.Parse((options = WithFormerCopies(options, volume)).Labels);
@@ -48,7 +52,7 @@ internal static class VolumeRecordPlan
     private static IEnumerable<(Service Service, int Slot, Mount Mount)> ListUses(ClusterState state, OwnedVolume volume)
     {
         var sharing = from service in SharedFolderRules.ListServices(state, volume.Name)
-                      select (service, 1, SharedFolders.FindMount(service.Spec.TaskTemplate, volume.Name)!);
+                      select (service, 1, SharedFolderMounts.FindMount(service.Spec.TaskTemplate, volume.Name)!);
         var users = from user in volume.Users
                     let service = state.Services.GetValueOrDefault(user.ServiceId)
                     where service is { PendingDelete: false }

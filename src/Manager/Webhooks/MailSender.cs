@@ -8,7 +8,7 @@ using MailKit.Security;
 using MimeKit;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model.Alerts;
-using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Manager.Webhooks;
 

@@ -2,9 +2,10 @@ using Orchestrator.Manager.Orchestration;
 using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Networking;
-using Orchestrator.Shared.Model.Scheduling;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Networking;
+using Orchestrator.Shared.Scheduling;
+using Orchestrator.Shared.Standbys;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Manager.WhatIf;
 

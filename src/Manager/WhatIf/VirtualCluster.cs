@@ -6,8 +6,8 @@ using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Settings;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Settings;
+using Orchestrator.Shared.Standbys;
 
 namespace Orchestrator.Manager.WhatIf;
 

@@ -1,6 +1,6 @@
+using Orchestrator.Manager.Routes.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Nodes;
-using Orchestrator.Manager.State.Routes;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.WhatIf;

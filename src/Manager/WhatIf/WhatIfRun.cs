@@ -1,3 +1,4 @@
+using Orchestrator.Manager.Standbys.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;

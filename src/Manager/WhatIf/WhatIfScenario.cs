@@ -1,7 +1,7 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Settings;
+using Orchestrator.Shared.Settings;
 
 namespace Orchestrator.Manager.WhatIf;
 

@@ -1,5 +1,4 @@
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Proxy.Forwarding;

@@ -1,7 +1,7 @@
-using Orchestrator.Shared.Model.Routes;
 using System.Runtime.CompilerServices;
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Proxy.Upstream;
+using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Proxy.Forwarding;
 

@@ -2,7 +2,6 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Text;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Routes;
 
 namespace Orchestrator.Proxy.Forwarding;
 

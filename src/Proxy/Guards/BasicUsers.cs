@@ -1,4 +1,5 @@
-using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Routes;
 
 namespace Orchestrator.Proxy.Guards;
 

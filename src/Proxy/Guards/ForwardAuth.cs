@@ -1,10 +1,9 @@
-using Orchestrator.Proxy.Responses;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Primitives;
 using Orchestrator.Proxy.Forwarding;
+using Orchestrator.Proxy.Responses;
 using Orchestrator.Proxy.Upstream;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Routes;
 
 namespace Orchestrator.Proxy.Guards;
 

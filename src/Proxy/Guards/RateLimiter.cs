@@ -1,5 +1,5 @@
 using System.Net;
-using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Proxy.Guards;
 

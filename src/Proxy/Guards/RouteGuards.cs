@@ -1,8 +1,8 @@
-using Microsoft.AspNetCore.Http;
-using Orchestrator.Proxy.Responses;
-using Orchestrator.Shared.Model.Routes;
 using System.Globalization;
+using Microsoft.AspNetCore.Http;
 using Orchestrator.Proxy.Forwarding;
+using Orchestrator.Proxy.Responses;
+using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Proxy.Guards;
 

@@ -3,7 +3,7 @@ using System.IO.Compression;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Primitives;
 using Orchestrator.Proxy.Upstream;
-using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Proxy.Responses;
 

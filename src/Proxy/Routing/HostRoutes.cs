@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Shared.Hosting;
-using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Proxy.Routing;
 

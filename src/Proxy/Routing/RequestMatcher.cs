@@ -1,11 +1,11 @@
+using System.Text.RegularExpressions;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Primitives;
 using Orchestrator.Proxy.Forwarding;
 using Orchestrator.Proxy.Guards;
 using Orchestrator.Proxy.Responses;
 using Orchestrator.Proxy.Upstream;
-using System.Text.RegularExpressions;
-using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.Primitives;
-using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Proxy.Routing;
 

@@ -1,12 +1,13 @@
 using System.Buffers;
 using System.Globalization;
 using System.Text;
+using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Proxy.Routing;
 
 /// <summary>
 /// The path and query of a request. The path that is matched is also the one that is forwarded, so that a task cannot be sent a path
-/// which the routes have not seen. Only a route with <see cref="Shared.Model.Routes.HttpRoute.RawPath"/> forwards another spelling.
+/// which the routes have not seen. Only a route with <see cref="HttpRoute.RawPath"/> forwards another spelling.
 /// </summary>
 /// <param name="Path">In the normal form of RFC 3986, section 6.2.2, and without empty segments.</param>
 /// <param name="LoosePath">The path as the most lenient task would read it (<see cref="Loosen"/>).</param>

@@ -5,8 +5,9 @@ using Orchestrator.Proxy.Forwarding;
 using Orchestrator.Proxy.Guards;
 using Orchestrator.Proxy.Telemetry;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Protocol;
+using Orchestrator.Shared.Routes;
 
 namespace Orchestrator.Proxy.Routing;
 

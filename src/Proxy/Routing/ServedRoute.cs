@@ -1,12 +1,13 @@
-using System.Net;
 using System.Diagnostics;
+using System.Net;
 using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Proxy.Forwarding;
 using Orchestrator.Proxy.Guards;
 using Orchestrator.Proxy.Responses;
 using Orchestrator.Proxy.Telemetry;
-using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Routes;
 
 namespace Orchestrator.Proxy.Routing;
 

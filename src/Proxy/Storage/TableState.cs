@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Proxy.Storage;

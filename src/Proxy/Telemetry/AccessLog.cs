@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
-using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Proxy.Telemetry;
 

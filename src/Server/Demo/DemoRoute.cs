@@ -5,7 +5,6 @@ using Orchestrator.Cli.Commands;
 using Orchestrator.Cli.Commands.Routes;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Routes;
 
 namespace Orchestrator.Server.Demo;
 

@@ -7,6 +7,7 @@ using Orchestrator.Server.Import.Transfer;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Server.Import;
 

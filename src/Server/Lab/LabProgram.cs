@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Orchestrator.Cli.Commands;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Settings;
+using Orchestrator.Shared.Settings;
 
 namespace Orchestrator.Server.Lab;
 

@@ -3,7 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using Orchestrator.Cli.Commands;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Settings;
+using Orchestrator.Shared.Settings;
 
 namespace Orchestrator.Server.Lab;
 

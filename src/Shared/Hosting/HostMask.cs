@@ -1,6 +1,6 @@
+using Orchestrator.Shared.Masking;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Masking;
 
 namespace Orchestrator.Shared.Hosting;
 

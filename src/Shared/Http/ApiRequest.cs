@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 using Orchestrator.Shared.Http.Hijacking;
 using Orchestrator.Shared.Http.Json;
+using Orchestrator.Shared.Masking;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Json;
@@ -46,7 +47,7 @@ public sealed class ApiRequest(HttpContext http, IReadOnlyDictionary<string, str
     /// <summary>The caller, if it is a deployer. A handler that admits deployers keeps this one to its stacks.</summary>
     public ApiUser? Deployer => User is { Spec.Role: UserRole.Deployer } user ? user : null;
 
-    /// <summary>Whether the response hides what is <see cref="Model.Problems.Confidential"/>.</summary>
+    /// <summary>Whether the response hides what is <see cref="Confidential"/>.</summary>
     public bool IsRedacted => ResponseJson.IsRedacted(Http);
 
     /// <summary>Whether the response has stored values to hide, so that another node's bytes cannot be passed on.</summary>

@@ -1,7 +1,7 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Logging;
-using Orchestrator.Shared.Model.Masking;
+using Orchestrator.Shared.Masking;
 using Orchestrator.Shared.Model.Users;
 
 namespace Orchestrator.Shared.Http;

@@ -1,3 +1,4 @@
+using Orchestrator.Shared.Masking;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Users;
 
@@ -25,7 +26,7 @@ public sealed class ApiUser(ClusterUser user)
     /// <summary>Returns the refusal for a preview that has a name of the deployer's, but is not its own; null for any other.</summary>
     public Func<string, string?>? ExplainStack { get; init; }
 
-    /// <summary>Whether the response hides confidential values (<see cref="Model.Problems.Confidential"/>).</summary>
+    /// <summary>Whether the response hides confidential values (<see cref="Confidential"/>).</summary>
     public bool IsRedacted { get; private set; } = true;
 
     /// <summary>A role has only the permissions that are listed for it.</summary>

@@ -1,4 +1,4 @@
-using Orchestrator.Shared.Model.Masking;
+using Orchestrator.Shared.Masking;
 
 namespace Orchestrator.Shared.Http;
 

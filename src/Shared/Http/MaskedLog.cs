@@ -1,6 +1,6 @@
 using System.Text;
+using Orchestrator.Shared.Masking;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Masking;
 
 namespace Orchestrator.Shared.Http;
 

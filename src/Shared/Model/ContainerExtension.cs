@@ -49,7 +49,7 @@ public sealed record ContainerExtension
     public HealthConfig? Readiness { get; init; }
 
     /// <summary>It is here and not in <see cref="TaskSpec.Placement"/>, so that an update by a stock client keeps it.</summary>
-    public Scheduling.ServiceAffinity? Placement { get; init; }
+    public ServiceAffinity? Placement { get; init; }
 
     [JsonIgnore]
     public bool IsEmpty => Devices.Count + DeviceCgroupRules.Count + DeviceRequests.Count == 0

@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using Orchestrator.Shared.Model.Json;
-using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Networking;
+using Orchestrator.Shared.Settings;
 
 namespace Orchestrator.Shared.Model;
 
@@ -13,16 +14,16 @@ public sealed record ServiceExtension
 {
     public IReadOnlyList<ServiceDependency> DependsOn { get; init => field = value ?? []; } = [];
 
-    /// <summary>Labels can say the same: read it through <see cref="Settings.CanaryOptions.Effective"/>.</summary>
+    /// <summary>Labels can say the same: read it through <see cref="CanaryOptions.Effective"/>.</summary>
     public CanaryConfig? Canary { get; init; }
 
-    /// <summary>Labels can say the same: read it through <see cref="Settings.ScheduleOptions.Effective"/>.</summary>
+    /// <summary>Labels can say the same: read it through <see cref="ScheduleOptions.Effective"/>.</summary>
     public JobSchedule? Schedule { get; init; }
 
-    /// <summary>Labels can say the same: read it through <see cref="Settings.AutoscaleOptions.Effective"/>.</summary>
+    /// <summary>Labels can say the same: read it through <see cref="AutoscaleOptions.Effective"/>.</summary>
     public AutoscaleConfig? Autoscale { get; init; }
 
-    /// <summary>Each slot keeps its addresses. A label can say the same: read it through <see cref="Networking.KeptAddresses"/>.</summary>
+    /// <summary>Each slot keeps its addresses. A label can say the same: read it through <see cref="KeptAddresses"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool StableAddresses { get; init; }
 
     /// <summary>Labels can say the same: read them through <c>RouteLabels.Effective</c>.</summary>

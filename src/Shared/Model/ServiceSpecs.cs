@@ -6,6 +6,9 @@ namespace Orchestrator.Shared.Model;
 /// <summary>The service that a user wants; the body of <c>POST /services/create</c>.</summary>
 public sealed record ServiceSpec
 {
+    /// <summary>That of a label in DNS.</summary>
+    internal const int MaxNameLength = 63;
+
     public string Name { get => field ?? ""; init; } = "";
     public IReadOnlyDictionary<string, string> Labels { get; init => field = value ?? Empty.Map; } = Empty.Map;
     public TaskSpec TaskTemplate { get => field ?? new(); init; } = new();

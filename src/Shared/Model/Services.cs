@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Shared.Scheduling;
 
 namespace Orchestrator.Shared.Model;
 
@@ -16,7 +17,7 @@ public sealed record Service
     /// <summary>The log index at which <see cref="Spec"/> last changed; tasks name it as the one they were made from.</summary>
     public ObjectVersion SpecVersion { get => field ?? new(0); init; } = new(0);
     public ServiceSpec? PreviousSpec { get; init; }
-    /// <summary>Set while it is autoscaled. Read the count through <see cref="Scheduling.ReplicaCount"/>. Not in Docker's API.</summary>
+    /// <summary>Set while it is autoscaled. Read the count through <see cref="ReplicaCount"/>. Not in Docker's API.</summary>
     public AutoscaleStatus? AutoscaleStatus { get; init; }
     public ServiceEndpoint Endpoint { get => field ?? new(); init; } = new();
     public UpdateStatus? UpdateStatus { get; init; }
@@ -46,7 +47,7 @@ public sealed record Service
     public ulong? ScaledFrom { get; init; }
 
     /// <summary>Set while the proxies see its requests fail. Not in Docker's API.</summary>
-    public Routes.RequestFailure? FailingRequests { get; init; }
+    public RequestFailure? FailingRequests { get; init; }
 
     /// <summary>The services that have to stop writing its data before its tasks start. Null instead of an empty list.</summary>
     public IReadOnlyList<FormerWriter>? FormerWriters { get; init; }

@@ -1,5 +1,4 @@
 using Orchestrator.Shared.Model.Changes;
-using Orchestrator.Shared.Model.Validation;
 
 namespace Orchestrator.Shared.Model;
 
@@ -46,10 +45,10 @@ public sealed record StackEnvChange
     /// <summary>No problem repeats a value, or a text that may be one.</summary>
     public IEnumerable<Problem> Check(string stack)
     {
-        if (stack.Length > ServiceSpecValidation.MaxNameLength || stack is not [var first, ..] || !char.IsAsciiLetterOrDigit(first)
+        if (stack.Length > ServiceSpec.MaxNameLength || stack is not [var first, ..] || !char.IsAsciiLetterOrDigit(first)
             || !stack.All(c => char.IsAsciiLetterOrDigit(c) || c is '_' or '-' or '.'))
         {
-            yield return new("", $"invalid stack name: '{stack}': use up to {ServiceSpecValidation.MaxNameLength} letters, digits, '.', "
+            yield return new("", $"invalid stack name: '{stack}': use up to {ServiceSpec.MaxNameLength} letters, digits, '.', "
                 + "'_' and '-', beginning with a letter or digit");
         }
 

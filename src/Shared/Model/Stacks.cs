@@ -1,6 +1,5 @@
 using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Paths;
 
 namespace Orchestrator.Shared.Model;
 

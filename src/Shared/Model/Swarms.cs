@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Orchestrator.Shared.Backups;
 using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Shared.Model;
@@ -20,7 +21,7 @@ public sealed record Swarm
     public WireGuardStatus? WireGuard { get; init; }
 
     /// <summary>
-    /// The <see cref="Volumes.BackupRepository.Digest"/> of the repository that has its snapshots. Not in the Engine API.
+    /// The <see cref="BackupRepository.Digest"/> of the repository that has its snapshots. Not in the Engine API.
     /// </summary>
     public string? BackupRepository { get; init; }
 
@@ -81,10 +82,10 @@ public sealed record SwarmSpec
     public Alerts.NotificationConfig? Notifications { get; init; }
 
     /// <summary>Not in the Engine API. In an update, absent means unchanged, and an empty object restores the defaults.</summary>
-    public Routes.ProxyConfig? Proxy { get; init; }
+    public ProxyConfig? Proxy { get; init; }
 
     /// <summary>Not in the Engine API. In an update, absent means unchanged, and an empty directory ends the orders.</summary>
-    public Routes.AcmeConfig? Acme { get; init; }
+    public AcmeConfig? Acme { get; init; }
 
     /// <summary>Not in the Engine API. In an update, absent means unchanged, and an object without addresses removes them.</summary>
     public Networking.FloatingConfig? Floating { get; init; }

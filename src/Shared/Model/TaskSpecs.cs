@@ -1,7 +1,6 @@
 using System.Text.Json.Serialization;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Json;
-using Orchestrator.Shared.Model.Scheduling;
 
 namespace Orchestrator.Shared.Model;
 

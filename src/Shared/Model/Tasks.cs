@@ -115,9 +115,12 @@ public sealed record TaskHandover
 /// <param name="Since">The time of the first failure, by the leader's clock.</param>
 public sealed record FailureStreak(int Count, DateTimeOffset Since)
 {
+    /// <summary>Two failures within this time are a crash loop.</summary>
+    public static readonly TimeSpan Window = TimeSpan.FromMinutes(5);
+
     /// <summary>The streak that ends with this failed task. A task that ran for a while begins a new streak.</summary>
     public static FailureStreak EndingWith(ServiceTask failed) =>
-        failed.EarlierFailures is { } earlier && failed.Status.RanFor < Problems.SlotJudge.CrashLoopWindow
+        failed.EarlierFailures is { } earlier && failed.Status.RanFor < Window
             ? earlier with { Count = earlier.Count + 1 }
             : new(1, failed.UpdatedAt);
 }

@@ -50,13 +50,13 @@ public static class WireNames
 
     public static string ToWireName(this VolumeScope scope) => scope == VolumeScope.OneNode ? "single" : "multi";
 
-    public static string ToWireName(this Paths.MountKind kind) => kind == Paths.MountKind.NodePath ? "path" : SnakeCase(kind.ToString());
+    public static string ToWireName(this MountKind kind) => kind == MountKind.NodePath ? "path" : SnakeCase(kind.ToString());
 
     public static string ToWireName(this VolumeSharing sharing) => sharing.ToString().ToLowerInvariant();
 
     public static string ToWireName(this VolumeAvailability availability) => SnakeCase(availability.ToString());
 
-    public static string ToWireName(this Routes.CertificateSource source) => SnakeCase(source.ToString());
+    public static string ToWireName(this CertificateSource source) => SnakeCase(source.ToString());
 
     private static string SnakeCase(string name) => JsonNamingPolicy.SnakeCaseLower.ConvertName(name);
 }

@@ -1,5 +1,5 @@
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Paths;
 
 namespace Orchestrator.Shared.Protocol;
 

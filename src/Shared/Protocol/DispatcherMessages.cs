@@ -283,7 +283,7 @@ public sealed record HeartbeatRequest : IWritesEmpty
     /// <summary>Null unless the node's proxy has sent requests to a canary.</summary>
     public IReadOnlyList<CanarySample>? Canaries { get; init; }
     /// <summary>Null unless requests have failed at the node's proxy lately.</summary>
-    public IReadOnlyList<Model.Routes.RequestSample>? Requests { get; init; }
+    public IReadOnlyList<RequestSample>? Requests { get; init; }
     /// <summary>Null unless the node has tasks or routes of autoscaled services.</summary>
     public LoadReport? Load { get; init; }
     /// <summary>Null if it has not changed since the node last sent it in this session.</summary>

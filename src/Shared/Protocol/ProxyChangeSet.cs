@@ -1,5 +1,4 @@
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Routes;
 
 namespace Orchestrator.Shared.Protocol;
 

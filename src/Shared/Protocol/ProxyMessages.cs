@@ -1,6 +1,5 @@
 using System.Text.Json.Serialization;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Routes;
 
 namespace Orchestrator.Shared.Protocol;
 

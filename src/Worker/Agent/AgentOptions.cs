@@ -1,7 +1,10 @@
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes.Csi;
+using Orchestrator.Shared.Settings;
+using Orchestrator.Worker.Agent.Disks;
 using Orchestrator.Worker.Agent.Load;
+using Orchestrator.Worker.Agent.Replication;
 using Orchestrator.Worker.Agent.Stopping;
 using Orchestrator.Worker.Agent.Volumes;
 using Orchestrator.Worker.Agent.Volumes.Csi;
@@ -179,5 +182,5 @@ internal sealed record AgentOptions
     {
         get;
         init => field = value >= TimeSpan.Zero ? value : throw new ArgumentOutOfRangeException(nameof(value));
-    } = Shared.Model.Settings.LongWaits.FromSeconds(300);
+    } = LongWaits.FromSeconds(300);
 }

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Failures;
+using Orchestrator.Shared.Verdicts;
 using Orchestrator.Worker.Agent.Volumes;
 
 namespace Orchestrator.Worker.Agent;

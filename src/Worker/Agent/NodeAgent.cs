@@ -7,8 +7,8 @@ using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Worker.Agent.Execution;
 using Orchestrator.Worker.Agent.Load;
+using Orchestrator.Worker.Agent.Replication;
 using Orchestrator.Worker.Agent.Tasks;
-using Orchestrator.Worker.Agent.Volumes;
 
 namespace Orchestrator.Worker.Agent;
 

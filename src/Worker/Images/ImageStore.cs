@@ -4,7 +4,7 @@ using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Worker.Images.Archives;
 using Orchestrator.Worker.Images.Content;
-using Orchestrator.Worker.Images.Paths;
+using Orchestrator.Worker.Images.ProjectFiles;
 using Orchestrator.Worker.Images.Registry;
 
 namespace Orchestrator.Worker.Images;

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Networking;
+using Orchestrator.Shared.Networking;
 
 namespace Orchestrator.Worker.Network;
 

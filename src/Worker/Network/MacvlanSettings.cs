@@ -1,4 +1,4 @@
-using Orchestrator.Shared.Model.Networking;
+using Orchestrator.Shared.Networking;
 
 namespace Orchestrator.Worker.Network;
 

@@ -1,7 +1,7 @@
 using Orchestrator.Shared.Hosting;
-using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Worker.Volumes;
 

@@ -1,6 +1,6 @@
-using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
+using Orchestrator.Shared.Volumes;
 using Orchestrator.Worker.Volumes.Plan;
 
 namespace Orchestrator.Worker.Volumes;

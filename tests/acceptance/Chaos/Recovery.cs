@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Volumes;
 using Orchestrator.Tests.Acceptance.Chaos.Checking;
 using Orchestrator.Tests.Acceptance.Chaos.Shop;
 

@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Tests.Acceptance.Manual;
 

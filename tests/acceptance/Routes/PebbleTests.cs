@@ -2,11 +2,10 @@ using System.Buffers.Text;
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Orchestrator.Manager.Acme;
-using Orchestrator.Manager.Acme.Protocol;
+using Orchestrator.Manager.Routes.Acme;
+using Orchestrator.Manager.Routes.Acme.Protocol;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Tests.Doubles;
 using ManagerCluster = Orchestrator.Manager.State.Cluster;
 

@@ -3,7 +3,6 @@ using System.Globalization;
 using Orchestrator.Daemon.Usage;
 using Orchestrator.Daemon.Usage.History;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Worker.Agent.Tasks;
 using Orchestrator.Worker.Engine.Containers.Usage;
 

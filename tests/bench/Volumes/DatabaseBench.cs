@@ -1,6 +1,6 @@
 using System.Globalization;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Volumes;
 using Orchestrator.Tests.Bench.Cluster;
 
 namespace Orchestrator.Tests.Bench.Volumes;

@@ -1,5 +1,5 @@
-using Orchestrator.Shared.Model.Volumes;
 using System.Globalization;
+using Orchestrator.Shared.Volumes;
 using Orchestrator.Tests.Bench.Cluster;
 
 namespace Orchestrator.Tests.Bench.Volumes;

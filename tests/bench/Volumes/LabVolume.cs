@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Volumes;
 using Orchestrator.Tests.Bench.Cluster;
 using Orchestrator.Tests.Bench.Services;
 

@@ -1,14 +1,13 @@
 using System.Net;
 using Microsoft.Extensions.Logging.Abstractions;
-using Orchestrator.Manager.Acme;
-using Orchestrator.Manager.Acme.Protocol;
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.Leadership;
+using Orchestrator.Manager.Routes.Acme;
+using Orchestrator.Manager.Routes.Acme.Protocol;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Tests.Simulation.Control;
 using Orchestrator.Tests.Simulation.Liveness;
 

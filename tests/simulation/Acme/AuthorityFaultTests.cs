@@ -1,7 +1,7 @@
-using Orchestrator.Manager.State.RouteCertificates;
 using System.Net;
 using System.Net.Sockets;
-using Orchestrator.Manager.Acme.Protocol;
+using Orchestrator.Manager.Routes.Acme.Protocol;
+using Orchestrator.Manager.Routes.State.Certificates;
 using Orchestrator.Manager.State.Commands;
 using static Orchestrator.Tests.Simulation.Acme.AcmeLab;
 

@@ -1,9 +1,9 @@
 using System.Security.Cryptography;
 using System.Text;
-using Orchestrator.Manager.Acme;
+using Orchestrator.Manager.Routes.Acme;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Metrics;
-using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Model;
 using static Orchestrator.Tests.Simulation.Acme.AcmeLab;
 
 namespace Orchestrator.Tests.Simulation.Acme;

@@ -1,4 +1,4 @@
-using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Model;
 using static Orchestrator.Tests.Simulation.Acme.AcmeLab;
 
 namespace Orchestrator.Tests.Simulation.Acme;

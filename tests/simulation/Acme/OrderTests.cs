@@ -3,7 +3,6 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
-using Orchestrator.Shared.Model.Routes;
 using static Orchestrator.Tests.Simulation.Acme.AcmeLab;
 
 namespace Orchestrator.Tests.Simulation.Acme;

@@ -1,4 +1,4 @@
-using Orchestrator.Manager.Deploys;
+using Orchestrator.Manager.Previews;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
 using static Orchestrator.Shared.Model.Problems.ProblemTypes;

@@ -1,6 +1,6 @@
-using Orchestrator.Manager.DnsRecords;
+using Orchestrator.Manager.Routes.DnsRecords;
+using Orchestrator.Manager.Routes.State;
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Routes;
 using static Orchestrator.Shared.Model.Problems.ProblemTypes;
 using static Orchestrator.Tests.Simulation.Advice.AdviceCase;
 

@@ -1,9 +1,7 @@
-using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State.Tasks;
+using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compose;
-using Orchestrator.Shared.Model.Paths;
-using Orchestrator.Tests.Histories;
+using Orchestrator.Shared.ProjectFiles;
 using Orchestrator.Tests.Simulation.Defaults;
 
 namespace Orchestrator.Tests.Simulation.Dialects;

@@ -1,7 +1,6 @@
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Protocol;
-using Orchestrator.Worker.Images.Paths;
+using Orchestrator.Worker.Images.ProjectFiles;
 
 namespace Orchestrator.Tests.Simulation.Histories;
 

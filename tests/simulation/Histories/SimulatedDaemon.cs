@@ -10,12 +10,13 @@ using Microsoft.Extensions.Options;
 using Orchestrator.Cli.Commands;
 using Orchestrator.Daemon.ApiForwarding;
 using Orchestrator.Manager.Api;
+using Orchestrator.Manager.ProjectFiles.Api;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Json;
-using Orchestrator.Shared.Model.Paths;
 
 namespace Orchestrator.Tests.Simulation.Histories;
 

@@ -1,15 +1,14 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using Orchestrator.Manager.Deploys.State;
+using Orchestrator.Manager.ProjectFiles.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Paths;
-using Orchestrator.Shared.Model.Paths.Resolution;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.ProjectFiles;
+using Orchestrator.Shared.SharedFolders;
 using Orchestrator.Worker.Agent.Execution;
 using Orchestrator.Worker.Engine.Containers;
-using Orchestrator.Worker.Engine.Containers.Paths;
+using Orchestrator.Worker.Engine.ProjectFiles;
 using Orchestrator.Worker.Volumes;
 
 namespace Orchestrator.Tests.Simulation.Histories;
@@ -173,7 +172,7 @@ internal sealed class SimulatedHost(SimulatedCluster cluster, NodeId id)
         if (!cluster.Registry.TryPull(id, request.Image!))
             return Status(TaskState.Rejected, $"No such image: {request.Image}");
         var namesImageVolumes = StoredMounts.HasUnreadImage(State, State.Services[task.ServiceId].Spec);
-        var implied = AnonymousVolumePlan.ListForTask(task, "app", SimulatedRegistry.ListVolumes(request.Image!))
+        var implied = AnonymousVolumes.ListForTask(task, "app", SimulatedRegistry.ListVolumes(request.Image!))
             .Select(mount => namesImageVolumes ? mount : mount with { Source = null });
         var mounts = request.HostConfig!.Mounts.Concat(implied).Select(mount => mount switch
         {

@@ -1,9 +1,9 @@
 using Orchestrator.Shared.Model.Json;
-using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.ProjectFiles;
 using Orchestrator.Shared.Protocol;
-using Orchestrator.Worker.Agent.Volumes;
-using Orchestrator.Worker.Engine.Containers.Paths;
+using Orchestrator.Worker.Agent.ProjectFiles;
+using Orchestrator.Worker.Engine.ProjectFiles;
 using Orchestrator.Worker.Volumes;
 using Orchestrator.Worker.Volumes.Owned;
 

@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using Orchestrator.Daemon.Conditions;
+using Orchestrator.Daemon.Disks;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Tests.Simulation.Control;
 

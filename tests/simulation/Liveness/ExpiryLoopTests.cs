@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using Orchestrator.Manager.Deploys;
 using Orchestrator.Manager.Leadership;
+using Orchestrator.Manager.Previews;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.Volumes.State;

@@ -6,6 +6,7 @@ using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes.Csi;
 using Orchestrator.Shared.Protocol;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Tests.Simulation.Planning;
 

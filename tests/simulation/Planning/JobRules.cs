@@ -5,8 +5,8 @@ using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Scheduling;
-using Orchestrator.Shared.Model.Settings;
+using Orchestrator.Shared.Scheduling;
+using Orchestrator.Shared.Settings;
 
 namespace Orchestrator.Tests.Simulation.Planning;
 

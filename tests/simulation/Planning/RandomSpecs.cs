@@ -1,7 +1,5 @@
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Networking;
-using Orchestrator.Shared.Model.Routes;
-using Orchestrator.Shared.Model.Scheduling;
+using Orchestrator.Shared.Networking;
 
 namespace Orchestrator.Tests.Simulation.Planning;
 

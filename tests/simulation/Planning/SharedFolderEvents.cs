@@ -3,6 +3,8 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.SharedFolders;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Tests.Simulation.Planning;
 
@@ -42,7 +44,7 @@ internal sealed class SharedFolderEvents(SeededRandom random)
 
     private ServiceSpec WithMount(ServiceSpec spec)
     {
-        var labels = new Dictionary<string, string> { [VolumeLabels.Data] = random.Chance(80) ? SharedFolders.Mode : "follow" };
+        var labels = new Dictionary<string, string> { [VolumeLabels.Data] = random.Chance(80) ? SharedFolderMounts.Mode : "follow" };
         if (random.Chance(40))
             labels[VolumeLabels.Copies] = "1";
         Mount mount = new() { Type = "volume", Source = Name, Target = "/uploads", VolumeOptions = new() { Labels = labels } };

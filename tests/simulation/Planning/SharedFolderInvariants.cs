@@ -4,7 +4,7 @@ using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.SharedFolders;
 
 namespace Orchestrator.Tests.Simulation.Planning;
 
@@ -20,7 +20,7 @@ internal sealed class SharedFolderInvariants
         var uses = (
             from task in state.Tasks.Scan()
             where task.OccupiesNode && state.Nodes.ContainsKey(task.NodeId)
-            from name in SharedFolders.Names(task.Spec)
+            from name in SharedFolderMounts.Names(task.Spec)
             select (Name: name, Task: task)).ToList();
         foreach (var (name, task) in uses.Where(use => use.Task.MayRun && use.Task.IsLive))
         {
@@ -36,7 +36,7 @@ internal sealed class SharedFolderInvariants
     /// <summary>No move, failover or reset of a shared folder stops a task. Only its node, its service or its other volumes do.</summary>
     internal void NoTaskIsRestarted(ClusterState before, Command command, ClusterState after)
     {
-        foreach (var task in before.Tasks.Scan().Where(task => task.IsLive && SharedFolders.AreMountedBy(task.Spec)))
+        foreach (var task in before.Tasks.Scan().Where(task => task.IsLive && SharedFolderMounts.AreMountedBy(task.Spec)))
         {
             if (HasOwnReason(before, task) || (command as UpdateService)?.Id == task.ServiceId)
                 excused.Add(task.Id);

@@ -5,6 +5,7 @@ using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Shared.Protocol;
+using Orchestrator.Shared.Standbys;
 
 namespace Orchestrator.Tests.Simulation.Volumes;
 

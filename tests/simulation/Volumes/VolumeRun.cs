@@ -7,6 +7,8 @@ using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.SharedFolders;
+using Orchestrator.Shared.Volumes;
 using Orchestrator.Tests.Simulation.Planning;
 
 namespace Orchestrator.Tests.Simulation.Volumes;
@@ -97,7 +99,7 @@ internal sealed class VolumeRun
     {
         var labels = VolumeMounts.Labels(mount).Where(label => label.Key != VolumeLabels.Data).ToDictionary();
         if (isShared)
-            labels[VolumeLabels.Data] = SharedFolders.Mode;
+            labels[VolumeLabels.Data] = SharedFolderMounts.Mode;
         return labels.Count == 0 ? mount : mount with { VolumeOptions = new() { Labels = labels } };
     }
 

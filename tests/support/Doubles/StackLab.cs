@@ -5,15 +5,16 @@ using Orchestrator.Manager.Deploys.Api;
 using Orchestrator.Manager.Deploys.State.Versions;
 using Orchestrator.Manager.Leadership;
 using Orchestrator.Manager.Problems;
+using Orchestrator.Manager.Routes.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
-using Orchestrator.Manager.State.Routes;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Shared.Protocol;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Tests.Doubles;
 

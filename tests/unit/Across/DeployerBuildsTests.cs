@@ -1,5 +1,5 @@
 using Microsoft.AspNetCore.Http;
-using Orchestrator.Manager.Api;
+using Orchestrator.Manager.Users.Api;
 using Orchestrator.Shared.Http;
 using Orchestrator.Tests.Unit.Manager.Users;
 using Orchestrator.Worker.Engine.Api;

@@ -1,5 +1,6 @@
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.Problems;
+using Orchestrator.Manager.Standbys.Problems;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;

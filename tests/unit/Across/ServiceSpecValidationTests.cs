@@ -1,7 +1,7 @@
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
-using Orchestrator.Shared.Model.Networking;
-using Orchestrator.Shared.Model.Validation;
+using Orchestrator.Shared.Networking;
+using Orchestrator.Shared.Validation;
 using Orchestrator.Tests.Unit.Manager;
 
 namespace Orchestrator.Tests.Unit.Across;

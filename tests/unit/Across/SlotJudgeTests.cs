@@ -1,7 +1,7 @@
 using Orchestrator.Cli.Commands.Problems;
 using Orchestrator.Cli.Commands.Top;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Shared.Verdicts;
 using static Orchestrator.Tests.Unit.Cli.Commands.Top.SnapshotBuilder;
 
 namespace Orchestrator.Tests.Unit.Across;

@@ -1,9 +1,10 @@
-using Orchestrator.Cli.Commands.Swarms;
+using Orchestrator.Cli.Commands.Routes;
 using Orchestrator.Cli.Compose.Syntax;
-using Orchestrator.Shared.Model.Routes;
-using Orchestrator.Shared.Model.Routes.Traefik;
-using Orchestrator.Tests.Unit.Shared.Model.Routes;
-using static Orchestrator.Tests.Unit.Shared.Model.Routes.TraefikLabelTests;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Routes;
+using Orchestrator.Shared.Routes.Traefik;
+using Orchestrator.Tests.Unit.Shared.Routes;
+using static Orchestrator.Tests.Unit.Shared.Routes.TraefikLabelTests;
 
 namespace Orchestrator.Tests.Unit.Across;
 

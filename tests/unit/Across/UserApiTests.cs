@@ -1,7 +1,7 @@
 using System.Security.Cryptography.X509Certificates;
-using Orchestrator.Manager.Api;
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Users;
+using Orchestrator.Manager.Users.Api;
+using Orchestrator.Manager.Users.State;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;

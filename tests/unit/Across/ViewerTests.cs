@@ -1,10 +1,9 @@
 using System.Text;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Http.Json;
+using Orchestrator.Shared.Masking;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Json.Contracts;
-using Orchestrator.Shared.Model.Masking;
-using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Tests.Unit.Compatibility;
 using Orchestrator.Tests.Unit.Manager;
 using static Orchestrator.Tests.Unit.Manager.Users.UserScene;

@@ -1,7 +1,7 @@
 using Orchestrator.Runtime.Seccomp;
 using Orchestrator.Runtime.Spec;
 using Orchestrator.Tests.Unit.Runtime;
-using Orchestrator.Worker.Engine.Containers.Sharing;
+using Orchestrator.Worker.Engine.SharedFolders;
 
 namespace Orchestrator.Tests.Unit.Across;
 

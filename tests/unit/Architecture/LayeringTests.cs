@@ -16,7 +16,9 @@ public sealed partial class LayeringTests
             .SelectMany(project => CompiledReferences.Load($"Orchestrator.Worker{project}")),
     ];
 
-    private static readonly ImmutableArray<Mention> Shared = CompiledReferences.Load("Orchestrator.Shared");
+    private static readonly ImmutableArray<Mention> Shared =
+        [.. CompiledReferences.Load("Orchestrator.Shared").Select(m => m with { From = InRules(m.From), To = InRules(m.To) })];
+
     private static readonly ImmutableArray<Mention> Runtime = CompiledReferences.Load("Orchestrator.Runtime");
     private static readonly ImmutableArray<Mention> Shim = CompiledReferences.Load("Orchestrator.Shim");
     private static readonly ImmutableArray<Mention> Daemon = CompiledReferences.Load("Orchestrator.Daemon");
@@ -54,14 +56,15 @@ public sealed partial class LayeringTests
     [InlineData("Orchestrator.Shared.Metrics")]
     [InlineData("Orchestrator.Shared.Streams")]
     [InlineData("Orchestrator.Shared.Model", "Orchestrator.Shared.Streams")]
-    [InlineData("Orchestrator.Shared.Hosting", "Orchestrator.Shared.Model")]
+    [InlineData("Orchestrator.Shared.Rules", "Orchestrator.Shared.Model")]
+    [InlineData("Orchestrator.Shared.Hosting", "Orchestrator.Shared.Model", "Orchestrator.Shared.Rules")]
     [InlineData("Orchestrator.Shared.Security", "Orchestrator.Shared.Hosting", "Orchestrator.Shared.Model", "Orchestrator.Shared.Streams")]
     [InlineData("Orchestrator.Shared.Http", "Orchestrator.Shared.Hosting", "Orchestrator.Shared.Metrics", "Orchestrator.Shared.Model",
-        "Orchestrator.Shared.Security", "Orchestrator.Shared.Streams")]
+        "Orchestrator.Shared.Rules", "Orchestrator.Shared.Security", "Orchestrator.Shared.Streams")]
     [InlineData("Orchestrator.Shared.Rpc", "Orchestrator.Shared.Http", "Orchestrator.Shared.Model", "Orchestrator.Shared.Security",
         "Orchestrator.Shared.Streams")]
     [InlineData("Orchestrator.Shared.Protocol", "Orchestrator.Shared.Hosting", "Orchestrator.Shared.Model", "Orchestrator.Shared.Rpc",
-        "Orchestrator.Shared.Security")]
+        "Orchestrator.Shared.Rules", "Orchestrator.Shared.Security")]
     public void A_shared_module_depends_only_on(string module, params string[] known) =>
         Knows([.. Shared.Where(m => !m.From.StartsWith("Orchestrator.Shared.Model.Json.ModelJson", StringComparison.Ordinal))],
             "Orchestrator.Shared", module, known);
@@ -103,7 +106,7 @@ public sealed partial class LayeringTests
     [InlineData("Orchestrator.Daemon",
         "Roots Settings Identity Discovery Joining ApiForwarding Volumes Routes Floating Roles Registry Users Backups Builds "
         + "Takeover Membership "
-        + "Api Conditions Metrics Tracing Usage Diagnosis Offline Host")]
+        + "Api Disks Conditions Metrics Tracing Usage Diagnosis Offline Host")]
     [InlineData("Orchestrator.Worker.Network",
         "Plan Overlay State Firewalls WireGuard Bridge FastPath Kernel Macvlan Ports Services Resets Setup Drivers Sandboxes "
         + "Reconciliation Tracing Host")]
@@ -173,6 +176,14 @@ public sealed partial class LayeringTests
     [InlineData("Volumes/Leadership")]
     [InlineData("Volumes/Scheduling")]
     [InlineData("Volumes/Csi")]
+    [InlineData("Standbys")]
+    [InlineData("Standbys/State")]
+    [InlineData("Moves")]
+    [InlineData("Backups")]
+    [InlineData("SharedFolders")]
+    [InlineData("Disks")]
+    [InlineData("Previews")]
+    [InlineData("ProjectFiles/State")]
     [InlineData("Images")]
     [InlineData("State/Apply")]
     public void No_plan_and_no_step_of_Apply_passes_over_all_tasks(string folder) => Assert.DoesNotContain(
@@ -191,13 +202,37 @@ public sealed partial class LayeringTests
     public void Loops_that_a_seed_replays_never_leave_their_context(string member) =>
         Assert.Empty(Manager.Concat(Worker.Where(m => m.In("Orchestrator.Worker.Agent"))).Where(m => m.To == member).Select(m => m.From));
 
-    /// <summary>The directory <c>SUBJECT/LAYER</c> is a part of the layer.</summary>
-    private static string InLayer(string name) => SubjectLayer().Replace(name, "Orchestrator.Manager.${layer}.");
+    /// <summary>
+    /// The directory <c>SUBJECT/LAYER</c> is a part of the layer. A subject's own files are the leader's plans for volumes or for deploys.
+    /// </summary>
+    private static string InLayer(string name)
+    {
+        if (SubjectLayer().Match(name) is not { Success: true, Groups: var found, Length: var length })
+            return name;
+        var layer = (found["layer"].Value, found["subject"].Value) switch
+        {
+            ("Changes" or "Resolution", _) => "Deploys.Changes",
+            ("", "Deploys" or "Previews" or "ProjectFiles") => "Deploys",
+            ("", _) => "Volumes",
+            var (named, _) => named,
+        };
+        return $"Orchestrator.Manager.{layer}.{name[length..]}";
+    }
+
+    /// <summary>The decisions beside the model may use each other.</summary>
+    private static string InRules(string name) => RuleFolder().Replace(name, "Orchestrator.Shared.Rules.");
 
     [GeneratedRegex(
-        @"^Orchestrator\.Manager\.(Deploys|Volumes)\.(?<layer>State|Api|Csi|Dispatch|Leadership|Orchestration|Problems|Scheduling)\.",
+        @"^Orchestrator\.Manager\.(?<subject>Backups|Deploys|Disks|Moves|Previews|ProjectFiles|Routes|SharedFolders|Standbys|Users|Volumes)\."
+        + @"((?<layer>Acme|Api|Changes|Csi|Dispatch|DnsRecords|Leadership|Orchestration|Problems|Resolution|Scheduling|State)\.)?",
         RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex SubjectLayer();
+
+    [GeneratedRegex(
+        @"^Orchestrator\.Shared\.(Backups|Changes|Compose|Masking|Networking|Previews|ProjectFiles|Routes|Scheduling|Settings"
+        + @"|SharedFolders|Standbys|Templates|Validation|Verdicts|Volumes)\.",
+        RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
+    private static partial Regex RuleFolder();
 
     private static bool IsPlan(string type) =>
         type.Contains(".Plan.", StringComparison.Ordinal) || type.Split('`')[0].EndsWith("Plan", StringComparison.Ordinal);

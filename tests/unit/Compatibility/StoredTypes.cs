@@ -1,7 +1,7 @@
 using Orchestrator.Daemon.Identity;
+using Orchestrator.Manager.Backups.State;
 using Orchestrator.Manager.Raft.Storage.Keys;
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Backups;
 using Orchestrator.Runtime.State;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Json;

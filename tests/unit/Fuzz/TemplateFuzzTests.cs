@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using Orchestrator.Shared.Model.Templates;
+using Orchestrator.Shared.Templates;
 using Orchestrator.Tests.Unit.Worker.Agent;
 using Orchestrator.Worker.Agent.Execution;
 

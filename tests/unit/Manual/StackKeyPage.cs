@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
-using Orchestrator.Shared.Model.Routes;
-using Orchestrator.Shared.Model.Settings;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Routes;
+using Orchestrator.Shared.Settings;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Tests.Unit.Manual;
 

@@ -1,6 +1,6 @@
 using Orchestrator.Proxy.Listening;
 using Orchestrator.Proxy.Telemetry;
-using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Model;
 using static Orchestrator.Tests.Unit.Proxy.TestProxy;
 
 namespace Orchestrator.Tests.Unit.Proxy;

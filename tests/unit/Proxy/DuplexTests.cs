@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using Microsoft.AspNetCore.Http;
-using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Model;
 using static Orchestrator.Tests.Unit.Proxy.TestProxy;
 
 namespace Orchestrator.Tests.Unit.Proxy;

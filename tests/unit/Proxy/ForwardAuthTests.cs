@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Http;
-using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
+using Orchestrator.Shared.Routes;
 using static Orchestrator.Tests.Unit.Proxy.TestProxy;
 
 namespace Orchestrator.Tests.Unit.Proxy;

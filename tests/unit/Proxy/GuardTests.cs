@@ -2,7 +2,8 @@ using System.Net;
 using System.Text;
 using Microsoft.Extensions.Time.Testing;
 using Orchestrator.Proxy.Guards;
-using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Routes;
 
 namespace Orchestrator.Tests.Unit.Proxy;
 

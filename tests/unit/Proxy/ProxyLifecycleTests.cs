@@ -1,7 +1,7 @@
 using System.Net.WebSockets;
 using Orchestrator.Proxy;
 using Orchestrator.Proxy.Control;
-using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Model;
 using static Orchestrator.Tests.Unit.Proxy.TestProxy;
 
 namespace Orchestrator.Tests.Unit.Proxy;

@@ -1,6 +1,6 @@
 using System.Text;
 using Orchestrator.Proxy.Listening;
-using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Tests.Unit.Proxy;
 

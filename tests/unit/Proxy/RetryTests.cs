@@ -5,7 +5,7 @@ using System.Text;
 using Orchestrator.Proxy;
 using Orchestrator.Proxy.Forwarding;
 using Orchestrator.Proxy.Upstream;
-using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Model;
 using static Orchestrator.Tests.Unit.Proxy.TestProxy;
 
 namespace Orchestrator.Tests.Unit.Proxy;

@@ -2,7 +2,7 @@ using System.IO.Compression;
 using System.Text;
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Routes;
 using static Orchestrator.Tests.Unit.Proxy.TestProxy;
 
 namespace Orchestrator.Tests.Unit.Proxy;

@@ -1,7 +1,7 @@
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Proxy;
 using Orchestrator.Proxy.Routing;
-using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Tests.Unit.Proxy;

@@ -9,7 +9,7 @@ using Microsoft.Win32.SafeHandles;
 using Orchestrator.Linux;
 using Orchestrator.Proxy;
 using Orchestrator.Proxy.Control;
-using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Tests.Unit.Proxy;

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Alerts;
-using Orchestrator.Shared.Model.Validation;
+using Orchestrator.Shared.Validation;
 
 namespace Orchestrator.Cli.Commands.Alerts;
 

@@ -4,7 +4,7 @@ using Orchestrator.Cli.Commands.Contexts;
 using Orchestrator.Cli.Commands.Volumes;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model.Json;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Cli.Commands.Completions;
 

@@ -1,7 +1,6 @@
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Changes;
 using Orchestrator.Cli.Commands.Stacks;
-using Orchestrator.Cli.Commands.Stacks.Mounts;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;

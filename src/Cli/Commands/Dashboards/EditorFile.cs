@@ -1,10 +1,11 @@
 using System.Text;
 using Orchestrator.Cli.Compose.Conversion;
+using Orchestrator.Shared.Changes;
+using Orchestrator.Shared.Compose;
+using Orchestrator.Shared.Masking;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Changes;
-using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Masking;
 
 namespace Orchestrator.Cli.Commands.Dashboards;
 

@@ -1,12 +1,12 @@
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Cli.Commands.Stacks;
-using Orchestrator.Cli.Commands.Stacks.Mounts;
 using Orchestrator.Cli.Compose;
 using Orchestrator.Cli.Compose.Syntax;
+using Orchestrator.Cli.Previews;
+using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Changes;
-using Orchestrator.Shared.Model.Compose;
 
 namespace Orchestrator.Cli.Commands.Dashboards;
 

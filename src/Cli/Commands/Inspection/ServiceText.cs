@@ -4,11 +4,11 @@ using Orchestrator.Cli.Commands.Services;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Paths;
-using Orchestrator.Shared.Model.Routes;
-using Orchestrator.Shared.Model.Scheduling;
-using Orchestrator.Shared.Model.Settings;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.ProjectFiles;
+using Orchestrator.Shared.Routes;
+using Orchestrator.Shared.Scheduling;
+using Orchestrator.Shared.Settings;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Cli.Commands.Inspection;
 

@@ -2,6 +2,7 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Shared.Verdicts;
 
 namespace Orchestrator.Cli.Commands.Progress;
 
@@ -11,7 +12,7 @@ internal static class OutagePlan
     /// <param name="tasks">All tasks of the service, also those of earlier specs.</param>
     internal static string Describe(Service service, IReadOnlyList<ServiceTask> tasks)
     {
-        var (name, desired) = (service.Spec.Name, ServiceProgress.DesiredFor(service, unplaced: 0));
+        var (name, desired) = (service.Spec.Name, ProgressPlan.DesiredFor(service, unplaced: 0));
         if (service.Spec.Mode.IsJob)
             return service.ScheduleStatus is { Problem: not null } ? $"{name} is not running." : $"{name} has not completed.";
         // In an update that starts first, a slot can have two tasks that serve.

@@ -1,8 +1,8 @@
 using Orchestrator.Cli.Commands.Tasks;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Failures;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Shared.Verdicts;
 
 namespace Orchestrator.Cli.Commands.Progress;
 

@@ -1,9 +1,8 @@
 using System.Globalization;
 using System.Net;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Failures;
-using Orchestrator.Shared.Model.Networking;
-using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Shared.Networking;
 
 namespace Orchestrator.Cli.Commands.Progress;
 

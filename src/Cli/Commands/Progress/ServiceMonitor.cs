@@ -3,6 +3,7 @@ using Orchestrator.Cli.Commands.Volumes;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Verdicts;
 
 namespace Orchestrator.Cli.Commands.Progress;
 
@@ -41,7 +42,7 @@ internal sealed class ServiceMonitor(WaitBaseline baseline, ChangeScope scope)
         {
             List<ServiceTask> own = [.. tasksOf[service.Id], .. baseline.LeftOnPausedNodes(service, tasksOf[service.Id])];
             // A service that was just removed has no verdict.
-            var verdict = service.ServiceStatus?.Verdict ?? new(VerdictState.Progressing, ServiceProgress.Count(service, []));
+            var verdict = service.ServiceStatus?.Verdict ?? new(VerdictState.Progressing, ProgressPlan.Count(service, []));
             var isUntouched = IsOfStack && baseline.IsUntouched(service, own);
             var line = ProgressLine.From(service, verdict, own, baseline.Ended, now) with { IsUntouched = isUntouched };
             allRun &= line.State == VerdictState.Running || (line.IsVerifying && countsVerifying);

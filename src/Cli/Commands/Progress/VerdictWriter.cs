@@ -4,12 +4,12 @@ using Orchestrator.Cli.Commands.Routes;
 using Orchestrator.Cli.Commands.Tasks;
 using Orchestrator.Cli.Commands.Volumes;
 using Orchestrator.Cli.Output;
+using Orchestrator.Shared.Changes;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Failures;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Shared.Verdicts;
 
 namespace Orchestrator.Cli.Commands.Progress;
 

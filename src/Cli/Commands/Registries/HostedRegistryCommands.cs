@@ -6,7 +6,6 @@ using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Json;
-using Orchestrator.Shared.Model.Routes;
 
 namespace Orchestrator.Cli.Commands.Registries;
 

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Commands.Routes;
 

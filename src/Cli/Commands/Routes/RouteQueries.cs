@@ -1,8 +1,8 @@
 using System.Text;
 using Orchestrator.Cli.Client;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Routes;
-using Orchestrator.Shared.Model.Routes.Traefik;
+using Orchestrator.Shared.Routes;
+using Orchestrator.Shared.Routes.Traefik;
 
 namespace Orchestrator.Cli.Commands.Routes;
 

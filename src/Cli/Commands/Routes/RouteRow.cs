@@ -1,7 +1,6 @@
 using System.Globalization;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Routes;
 
 namespace Orchestrator.Cli.Commands.Routes;
 

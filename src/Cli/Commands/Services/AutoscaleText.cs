@@ -1,7 +1,7 @@
 using Orchestrator.Cli.Commands.Inspection;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Settings;
+using Orchestrator.Shared.Settings;
 
 namespace Orchestrator.Cli.Commands.Services;
 

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Networking;
-using Orchestrator.Shared.Model.Settings;
+using Orchestrator.Shared.Networking;
+using Orchestrator.Shared.Settings;
 
 namespace Orchestrator.Cli.Commands.Services;
 

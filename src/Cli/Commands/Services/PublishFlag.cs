@@ -1,6 +1,6 @@
 using Orchestrator.Cli.Compose.Values;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Networking;
+using Orchestrator.Shared.Networking;
 
 namespace Orchestrator.Cli.Commands.Services;
 

@@ -3,6 +3,7 @@ using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Changes;
 using Orchestrator.Cli.Commands.Progress;
 using Orchestrator.Cli.Commands.Registries;
+using Orchestrator.Cli.Commands.Routes;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Commands.Services;

@@ -2,8 +2,8 @@ using System.CommandLine;
 using Orchestrator.Cli.Compose.Values;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Networking;
-using Orchestrator.Shared.Model.Settings;
+using Orchestrator.Shared.Networking;
+using Orchestrator.Shared.Settings;
 using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Cli.Commands.Services;

@@ -2,8 +2,8 @@ using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Tasks;
 using Orchestrator.Cli.Commands.Volumes;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Failures;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Verdicts;
 
 namespace Orchestrator.Cli.Commands.Services;
 

@@ -2,7 +2,7 @@ using System.CommandLine;
 using Orchestrator.Cli.Commands.Progress;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Settings;
+using Orchestrator.Shared.Settings;
 
 namespace Orchestrator.Cli.Commands.Services;
 

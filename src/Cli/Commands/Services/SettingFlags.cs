@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Orchestrator.Cli.Compose.Parsing;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Settings;
+using Orchestrator.Shared.Settings;
 
 namespace Orchestrator.Cli.Commands.Services;
 

@@ -2,7 +2,6 @@ using System.Net;
 using Orchestrator.Cli.Commands.Setup.Firewalls;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Routes;
 
 namespace Orchestrator.Cli.Commands.Setup;
 

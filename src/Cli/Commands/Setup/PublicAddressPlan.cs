@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Routes;
 
 namespace Orchestrator.Cli.Commands.Setup;
 

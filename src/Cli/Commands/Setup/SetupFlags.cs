@@ -1,11 +1,11 @@
-using Orchestrator.Cli.Commands.Setup.Firewalls;
-using Orchestrator.Cli.Compose.Values;
 using System.CommandLine;
 using System.Net;
 using Orchestrator.Cli.Commands.Contexts;
 using Orchestrator.Cli.Commands.Nodes.Hosts;
 using Orchestrator.Cli.Commands.Releases;
-using Orchestrator.Cli.Commands.Swarms;
+using Orchestrator.Cli.Commands.Routes;
+using Orchestrator.Cli.Commands.Setup.Firewalls;
+using Orchestrator.Cli.Compose.Values;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 

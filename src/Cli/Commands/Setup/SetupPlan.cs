@@ -3,7 +3,7 @@ using Orchestrator.Cli.Commands.Nodes.Hosts;
 using Orchestrator.Cli.Commands.Releases;
 using Orchestrator.Cli.Commands.Setup.Firewalls;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Routes;
 
 namespace Orchestrator.Cli.Commands.Setup;
 

@@ -1,9 +1,10 @@
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Changes;
-using Orchestrator.Cli.Commands.Stacks.Mounts;
+using Orchestrator.Cli.Commands.ProjectFiles;
 using Orchestrator.Cli.Compose;
 using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Cli.Output;
+using Orchestrator.Shared.Changes;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Changes;
 

@@ -1,7 +1,7 @@
-using Orchestrator.Cli.Commands.Stacks.Mounts;
+using Orchestrator.Cli.Commands.ProjectFiles;
 using Orchestrator.Cli.Compose;
+using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compose;
 
 namespace Orchestrator.Cli.Commands.Stacks;
 

@@ -1,9 +1,9 @@
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Images;
 using Orchestrator.Cli.Commands.Progress;
+using Orchestrator.Cli.Commands.ProjectFiles;
 using Orchestrator.Cli.Commands.Registries;
 using Orchestrator.Cli.Commands.Services;
-using Orchestrator.Cli.Commands.Stacks.Mounts;
 using Orchestrator.Cli.Commands.Volumes;
 using Orchestrator.Cli.Compose;
 using Orchestrator.Cli.Compose.Conversion;

@@ -1,10 +1,10 @@
-using Orchestrator.Cli.Commands.Stacks.Mounts;
+using Orchestrator.Cli.Commands.ProjectFiles;
 using Orchestrator.Cli.Compose;
 using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Cli.Compose.Parsing;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Paths;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.ProjectFiles;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Cli.Commands.Stacks;
 

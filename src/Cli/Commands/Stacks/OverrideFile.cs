@@ -1,6 +1,6 @@
 using Orchestrator.Cli.Compose;
+using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Model.Changes;
-using Orchestrator.Shared.Model.Compose;
 
 namespace Orchestrator.Cli.Commands.Stacks;
 

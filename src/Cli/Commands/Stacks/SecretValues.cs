@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Orchestrator.Shared.Model.Masking;
+using Orchestrator.Shared.Masking;
 
 namespace Orchestrator.Cli.Commands.Stacks;
 

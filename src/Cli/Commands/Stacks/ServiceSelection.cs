@@ -1,9 +1,9 @@
 using Orchestrator.Cli.Compose;
 using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Paths;
-using Orchestrator.Shared.Model.Routes;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.ProjectFiles;
+using Orchestrator.Shared.Routes;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Cli.Commands.Stacks;
 

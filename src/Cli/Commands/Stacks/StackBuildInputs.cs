@@ -1,7 +1,7 @@
 using Orchestrator.Cli.Commands.Images;
 using Orchestrator.Cli.Compose;
 using Orchestrator.Cli.Compose.Conversion;
-using Orchestrator.Shared.Model.Compose;
+using Orchestrator.Shared.Compose;
 
 namespace Orchestrator.Cli.Commands.Stacks;
 

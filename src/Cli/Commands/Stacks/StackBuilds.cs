@@ -4,8 +4,8 @@ using Orchestrator.Cli.Compose;
 using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Cli.Compose.Values;
 using Orchestrator.Cli.Output;
+using Orchestrator.Shared.Masking;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Masking;
 
 namespace Orchestrator.Cli.Commands.Stacks;
 

@@ -5,6 +5,7 @@ using Orchestrator.Cli.Commands.Logs;
 using Orchestrator.Cli.Commands.Names;
 using Orchestrator.Cli.Commands.Problems;
 using Orchestrator.Cli.Commands.Progress;
+using Orchestrator.Cli.Commands.ProjectFiles;
 using Orchestrator.Cli.Commands.Services;
 using Orchestrator.Cli.Commands.Tasks;
 using Orchestrator.Cli.Compose.Conversion;

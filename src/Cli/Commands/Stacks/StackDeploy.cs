@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Orchestrator.Cli.Commands.Changes;
+using Orchestrator.Cli.Previews;
 
 namespace Orchestrator.Cli.Commands.Stacks;
 

@@ -2,9 +2,8 @@ using Orchestrator.Cli.Compose;
 using Orchestrator.Cli.Compose.Loading;
 using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Cli.Local;
-using Orchestrator.Shared.Model.Compose;
+using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Paths;
 
 namespace Orchestrator.Cli.Commands.Stacks;
 

@@ -3,6 +3,8 @@ using Orchestrator.Cli.Compose;
 using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Cli.Compose.Questions;
 using Orchestrator.Cli.Compose.Syntax;
+using Orchestrator.Cli.Previews;
+using Orchestrator.Shared.Changes;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Changes;
 

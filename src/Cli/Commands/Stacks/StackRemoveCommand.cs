@@ -2,6 +2,7 @@ using System.CommandLine;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Changes;
 using Orchestrator.Cli.Commands.Systems;
+using Orchestrator.Cli.Previews;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 

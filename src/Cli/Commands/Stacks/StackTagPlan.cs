@@ -2,9 +2,9 @@ using Orchestrator.Cli.Commands.Registries;
 using Orchestrator.Cli.Compose.Values;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Paths;
-using Orchestrator.Shared.Model.Volumes;
-using Orchestrator.Shared.Model.Volumes.Csi;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.ProjectFiles;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Cli.Commands.Stacks;
 

@@ -1,12 +1,12 @@
 using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Commands.ProjectFiles;
 using Orchestrator.Cli.Commands.Registries;
-using Orchestrator.Cli.Commands.Stacks.Mounts;
 using Orchestrator.Cli.Compose;
 using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Cli.Compose.Values;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Changes;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Cli.Commands.Stacks;
 

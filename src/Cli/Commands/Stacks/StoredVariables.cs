@@ -2,12 +2,13 @@ using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Compose;
 using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Cli.Compose.Questions;
+using Orchestrator.Shared.Changes;
+using Orchestrator.Shared.Compose;
+using Orchestrator.Shared.Masking;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Changes;
-using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Json;
-using Orchestrator.Shared.Model.Masking;
 
 namespace Orchestrator.Cli.Commands.Stacks;
 

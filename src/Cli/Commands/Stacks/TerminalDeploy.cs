@@ -1,8 +1,8 @@
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Changes;
 using Orchestrator.Cli.Commands.Progress;
-using Orchestrator.Cli.Commands.Stacks.Mounts;
 using Orchestrator.Cli.Output;
+using Orchestrator.Cli.Previews;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 

@@ -1,9 +1,10 @@
 using System.CommandLine;
 using System.Globalization;
 using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Commands.Backups;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Templates;
+using Orchestrator.Shared.Templates;
 
 namespace Orchestrator.Cli.Commands.Swarms;
 

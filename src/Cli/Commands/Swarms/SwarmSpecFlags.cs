@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Orchestrator.Cli.Commands.Routes;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
 

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Alerts;
+using Orchestrator.Cli.Commands.Backups;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
 

@@ -1,6 +1,6 @@
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Routes;
-using Orchestrator.Shared.Model.Settings;
+using Orchestrator.Shared.Routes;
+using Orchestrator.Shared.Settings;
 
 namespace Orchestrator.Cli.Commands.Tasks;
 

@@ -3,7 +3,6 @@ using Orchestrator.Cli.Commands.Problems;
 using Orchestrator.Cli.Commands.Services;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Failures;
 using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Cli.Commands.Top;

@@ -1,7 +1,7 @@
 using System.Globalization;
 using Orchestrator.Cli.Commands.Routes;
 using Orchestrator.Cli.Output;
-using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Commands.Top;
 

@@ -1,7 +1,6 @@
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Routes;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Routes;
 
 namespace Orchestrator.Cli.Commands.Top;
 

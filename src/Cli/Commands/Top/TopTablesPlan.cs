@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using Orchestrator.Cli.Commands.Tasks;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Failures;
+using Orchestrator.Shared.Verdicts;
 
 namespace Orchestrator.Cli.Commands.Top;
 

@@ -1,7 +1,9 @@
 using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Commands.Backups;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Cli.Commands.Volumes;
 

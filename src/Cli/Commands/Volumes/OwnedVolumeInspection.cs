@@ -2,6 +2,7 @@ using System.Text.Json;
 using Orchestrator.Cli.Client;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Cli.Commands.Volumes;
 

@@ -1,5 +1,6 @@
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Cli.Commands.Volumes;
 

@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Volumes;
 using static Orchestrator.Cli.Commands.Volumes.VolumeQueries;
 
 namespace Orchestrator.Cli.Commands.Volumes;

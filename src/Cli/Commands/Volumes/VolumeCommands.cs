@@ -1,6 +1,9 @@
 using System.CommandLine;
 using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Commands.Backups;
 using Orchestrator.Cli.Commands.Inspection;
+using Orchestrator.Cli.Commands.Moves;
+using Orchestrator.Cli.Commands.Standbys;
 using Orchestrator.Cli.Commands.Systems;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model.Engine;

@@ -2,6 +2,7 @@ using Orchestrator.Cli.Commands.Progress;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Cli.Commands.Volumes;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text;
-using Orchestrator.Shared.Model.Compose;
+using Orchestrator.Shared.Compose;
 
 namespace Orchestrator.Cli.Compose.Conversion;
 

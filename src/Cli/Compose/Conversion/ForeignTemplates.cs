@@ -1,5 +1,5 @@
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Templates;
+using Orchestrator.Shared.Templates;
 
 namespace Orchestrator.Cli.Compose.Conversion;
 

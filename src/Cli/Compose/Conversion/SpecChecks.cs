@@ -1,7 +1,7 @@
 using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Validation;
-using Orchestrator.Shared.Model.Volumes.Csi;
+using Orchestrator.Shared.Validation;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Cli.Compose.Conversion;
 

@@ -1,8 +1,8 @@
 using Orchestrator.Cli.Compose.Merging;
 using Orchestrator.Cli.Compose.Parsing.Services;
+using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compose;
-using Orchestrator.Shared.Model.Settings;
+using Orchestrator.Shared.Settings;
 
 namespace Orchestrator.Cli.Compose.Conversion;
 

@@ -1,7 +1,7 @@
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Routes;
-using Orchestrator.Shared.Model.Volumes.Csi;
+using Orchestrator.Shared.Routes;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Cli.Compose.Conversion;
 

@@ -1,6 +1,5 @@
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Volumes;
-using Orchestrator.Shared.Model.Volumes.Csi;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Cli.Compose.Conversion;
 

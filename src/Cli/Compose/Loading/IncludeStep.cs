@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using Orchestrator.Cli.Compose.Merging;
 using Orchestrator.Cli.Compose.Parsing;
 using Orchestrator.Cli.Compose.Syntax;
-using Orchestrator.Shared.Model.Compose;
+using Orchestrator.Shared.Compose;
 
 namespace Orchestrator.Cli.Compose.Loading;
 

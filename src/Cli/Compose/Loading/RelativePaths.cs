@@ -1,5 +1,5 @@
 using Orchestrator.Cli.Compose.Merging;
-using Orchestrator.Shared.Model.Compose;
+using Orchestrator.Shared.Compose;
 
 namespace Orchestrator.Cli.Compose.Loading;
 

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Orchestrator.Cli.Compose.Parsing.Services;
-using Orchestrator.Shared.Model.Compose;
-using Orchestrator.Shared.Model.Validation;
+using Orchestrator.Shared.Compose;
+using Orchestrator.Shared.Validation;
 
 namespace Orchestrator.Cli.Compose.Merging;
 

@@ -1,5 +1,5 @@
-using Orchestrator.Shared.Model.Compose;
-using Orchestrator.Shared.Model.Paths.Resolution;
+using Orchestrator.Shared.Compose;
+using Orchestrator.Shared.ProjectFiles;
 
 namespace Orchestrator.Cli.Compose.Merging;
 
@@ -41,7 +41,7 @@ internal static class SharedAnonymousVolumes
         {
             if (!MountExpansion.IsAnonymous(mount) || ComposeMerge.VolumeIdentity(mount) is not (['/', ..] and var target))
                 return mount;
-            var key = AnonymousVolumePlan.NameForFirstSlot(service.Key, target, targets);
+            var key = AnonymousVolumes.NameForFirstSlot(service.Key, target, targets);
             var volume = new MappingNode(mount.At, []);
 
             // A named volume has its settings at the top of the file, except the one that is about the mount.

@@ -1,5 +1,5 @@
-using Orchestrator.Shared.Model.Compose;
-using Orchestrator.Shared.Model.Paths;
+using Orchestrator.Shared.Compose;
+using Orchestrator.Shared.ProjectFiles;
 
 namespace Orchestrator.Cli.Compose.Parsing;
 

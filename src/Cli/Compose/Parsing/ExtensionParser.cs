@@ -1,9 +1,9 @@
 using Orchestrator.Cli.Compose.Parsing.Services;
+using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compose;
-using Orchestrator.Shared.Model.Networking;
-using Orchestrator.Shared.Model.Settings;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Networking;
+using Orchestrator.Shared.Settings;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Cli.Compose.Parsing;
 

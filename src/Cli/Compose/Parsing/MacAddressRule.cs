@@ -1,6 +1,6 @@
 using Orchestrator.Cli.Compose.Syntax;
-using Orchestrator.Shared.Model.Compose;
-using Orchestrator.Shared.Model.Networking;
+using Orchestrator.Shared.Compose;
+using Orchestrator.Shared.Networking;
 
 namespace Orchestrator.Cli.Compose.Parsing;
 

@@ -1,8 +1,8 @@
+using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Networking;
-using Orchestrator.Shared.Model.Validation;
+using Orchestrator.Shared.Networking;
+using Orchestrator.Shared.Validation;
 
 namespace Orchestrator.Cli.Compose.Parsing;
 

@@ -1,5 +1,5 @@
 using Orchestrator.Cli.Local;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Cli.Compose.Parsing;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using Orchestrator.Cli.Compose.Syntax;
+using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compose;
 
 namespace Orchestrator.Cli.Compose.Parsing;
 

@@ -1,7 +1,7 @@
 using System.Text;
 using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Files;
-using Orchestrator.Shared.Model.Compose;
+using Orchestrator.Shared.Compose;
 
 namespace Orchestrator.Cli.Compose.Parsing;
 

@@ -1,6 +1,6 @@
 using Orchestrator.Cli.Compose.Syntax;
-using Orchestrator.Shared.Model.Compose;
-using Orchestrator.Shared.Model.Scheduling;
+using Orchestrator.Shared.Compose;
+using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Compose.Parsing;
 

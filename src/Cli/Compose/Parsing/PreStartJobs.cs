@@ -1,7 +1,7 @@
 using Orchestrator.Cli.Compose.Parsing.Services;
+using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compose;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Cli.Compose.Parsing;
 

@@ -1,7 +1,7 @@
 using Orchestrator.Cli.Compose.Parsing.Services;
 using Orchestrator.Cli.Compose.Syntax;
-using Orchestrator.Shared.Model.Compose;
-using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Compose;
+using Orchestrator.Shared.Routes;
 
 namespace Orchestrator.Cli.Compose.Parsing;
 

@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Text;
 using Orchestrator.Cli.Compose.Values;
-using Orchestrator.Shared.Model.Compose;
+using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Model.Json;
-using Orchestrator.Shared.Model.Settings;
+using Orchestrator.Shared.Settings;
 
 namespace Orchestrator.Cli.Compose.Parsing;
 

@@ -1,7 +1,9 @@
 using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Cli.Compose.Syntax;
-using Orchestrator.Shared.Model.Compose;
+using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.SharedFolders;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Cli.Compose.Parsing;
 
@@ -17,7 +19,7 @@ internal static class VolumeChecks
         var secrets = file.Secrets.Select(s => s.Key).ToHashSet(StringComparer.Ordinal);
         foreach (var settings in file.Paths.Values.Select(path => path.Settings).Append(file.VolumeDefaults))
             CheckSettings(new() { Key = "", At = default, Settings = settings }, secrets, problems);
-        if (file.VolumeDefaults.GetValueOrDefault(VolumeLabels.Data) is { Text: SharedFolders.Mode } shared)
+        if (file.VolumeDefaults.GetValueOrDefault(VolumeLabels.Data) is { Text: SharedFolderMounts.Mode } shared)
             problems.Add(shared.At, $"{shared.Subject} would share the volumes of databases too: give 'shared' to single mounts or volumes");
         if (volumes.Count == 0)
             return;

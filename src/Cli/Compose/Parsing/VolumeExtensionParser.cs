@@ -1,5 +1,6 @@
-using Orchestrator.Shared.Model.Compose;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Compose;
+using Orchestrator.Shared.Standbys;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Cli.Compose.Parsing;
 

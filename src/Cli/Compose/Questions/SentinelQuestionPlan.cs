@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Changes;
-using Orchestrator.Shared.Model.Networking;
+using Orchestrator.Shared.Networking;
 
 namespace Orchestrator.Cli.Compose.Questions;
 

@@ -1,9 +1,9 @@
 using Orchestrator.Cli.Compose.Conversion;
+using Orchestrator.Shared.Masking;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Json;
-using Orchestrator.Shared.Model.Masking;
 
 namespace Orchestrator.Cli.Compose.Questions;
 

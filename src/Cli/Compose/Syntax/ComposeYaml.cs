@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Orchestrator.Shared.Model.Compose;
+using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Streams;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;

@@ -1,7 +1,7 @@
 using System.Collections.Frozen;
 using System.Globalization;
 using System.Text;
-using Orchestrator.Shared.Model.Compose;
+using Orchestrator.Shared.Compose;
 
 namespace Orchestrator.Cli.Compose.Syntax;
 

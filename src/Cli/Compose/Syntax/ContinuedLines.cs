@@ -1,5 +1,5 @@
 using System.Text;
-using Orchestrator.Shared.Model.Compose;
+using Orchestrator.Shared.Compose;
 using YamlDotNet.Core;
 
 namespace Orchestrator.Cli.Compose.Syntax;

@@ -1,5 +1,5 @@
 using System.Text;
-using Orchestrator.Shared.Model.Compose;
+using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Cli.Compose.Syntax;

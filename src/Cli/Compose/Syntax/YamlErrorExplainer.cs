@@ -1,4 +1,4 @@
-using Orchestrator.Shared.Model.Compose;
+using Orchestrator.Shared.Compose;
 using YamlDotNet.Core;
 
 namespace Orchestrator.Cli.Compose.Syntax;

@@ -4,7 +4,7 @@ using Orchestrator.Daemon.Routes;
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Hosting;
-using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Model;
 using Orchestrator.Worker.Agent.Tasks;
 
 namespace Orchestrator.Daemon.Usage.History;

@@ -1,5 +1,4 @@
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Worker.Agent.Tasks;
 
 namespace Orchestrator.Daemon.Usage.History;

@@ -3,7 +3,6 @@ using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Routes;
 using static Orchestrator.Shared.Model.HistorySeries;
 
 namespace Orchestrator.Daemon.Usage.History;

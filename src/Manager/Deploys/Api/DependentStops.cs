@@ -5,7 +5,7 @@ using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Scheduling;
+using Orchestrator.Shared.Scheduling;
 
 namespace Orchestrator.Manager.Deploys.Api;
 

@@ -1,16 +1,21 @@
 using Orchestrator.Manager.Api;
+using Orchestrator.Manager.Backups.Api;
 using Orchestrator.Manager.Deploys.Changes;
+using Orchestrator.Manager.Previews.Api;
+using Orchestrator.Manager.ProjectFiles.Api;
+using Orchestrator.Manager.ProjectFiles.Changes;
+using Orchestrator.Manager.ProjectFiles.Resolution;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Networking;
 using Orchestrator.Manager.State.Proposals;
-using Orchestrator.Manager.State.Users;
+using Orchestrator.Manager.Users.Changes;
+using Orchestrator.Manager.Users.State;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Paths.Resolution;
-using Orchestrator.Shared.Model.Settings;
+using Orchestrator.Shared.Settings;
 
 namespace Orchestrator.Manager.Deploys.Api;
 

@@ -1,9 +1,10 @@
+using Orchestrator.Manager.Standbys.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Nodes;
-using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Standbys;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Manager.Deploys.Api;
 

@@ -1,16 +1,19 @@
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.Deploys.Changes;
 using Orchestrator.Manager.Deploys.State;
+using Orchestrator.Manager.ProjectFiles.Api;
+using Orchestrator.Manager.ProjectFiles.Changes;
+using Orchestrator.Manager.ProjectFiles.Resolution;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Images;
 using Orchestrator.Manager.State.Proposals;
-using Orchestrator.Manager.State.Users;
+using Orchestrator.Manager.Users.State;
 using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Masking;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Changes;
-using Orchestrator.Shared.Model.Paths.Resolution;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Volumes;
 

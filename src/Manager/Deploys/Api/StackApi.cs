@@ -1,5 +1,5 @@
 using Orchestrator.Manager.Api;
-using Orchestrator.Manager.Deploys.State;
+using Orchestrator.Manager.Previews.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Networking;

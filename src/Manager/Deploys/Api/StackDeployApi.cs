@@ -1,9 +1,11 @@
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.Deploys.State;
-using Orchestrator.Manager.State;
+using Orchestrator.Manager.Previews.Api;
+using Orchestrator.Manager.Previews.State;
+using Orchestrator.Manager.Routes.Api;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
-using Orchestrator.Manager.State.Users;
+using Orchestrator.Manager.Users.State;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compatibility;

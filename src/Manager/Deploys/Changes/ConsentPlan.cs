@@ -1,6 +1,7 @@
-using Orchestrator.Manager.Deploys.Problems;
 using Orchestrator.Manager.Deploys.State;
+using Orchestrator.Manager.Previews.Problems;
 using Orchestrator.Manager.Problems;
+using Orchestrator.Manager.Routes.Changes;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.History;

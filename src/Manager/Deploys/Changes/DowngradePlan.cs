@@ -1,11 +1,12 @@
 using Orchestrator.Manager.Deploys.State;
+using Orchestrator.Manager.ProjectFiles.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Images;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Shared.ProjectFiles;
 
 namespace Orchestrator.Manager.Deploys.Changes;
 

@@ -3,8 +3,8 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Tasks;
+using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Manager.Deploys.Changes;

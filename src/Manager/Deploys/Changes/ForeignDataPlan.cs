@@ -1,9 +1,9 @@
 using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Paths;
-using Orchestrator.Shared.Model.Scheduling;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.ProjectFiles;
+using Orchestrator.Shared.Scheduling;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Manager.Deploys.Changes;
 

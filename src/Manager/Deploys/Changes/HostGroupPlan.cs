@@ -1,16 +1,16 @@
 using Orchestrator.Manager.Deploys.State;
+using Orchestrator.Manager.ProjectFiles.Resolution;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Nodes;
-using Orchestrator.Manager.State.Users;
+using Orchestrator.Manager.Users.State;
 using Orchestrator.Manager.Volumes.State;
+using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compose;
-using Orchestrator.Shared.Model.Paths;
-using Orchestrator.Shared.Model.Paths.Resolution;
-using Orchestrator.Shared.Model.Scheduling;
-using Orchestrator.Shared.Model.Settings;
 using Orchestrator.Shared.Model.Users;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.ProjectFiles;
+using Orchestrator.Shared.Scheduling;
+using Orchestrator.Shared.Settings;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Manager.Deploys.Changes;
 

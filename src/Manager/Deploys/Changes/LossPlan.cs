@@ -1,8 +1,9 @@
 using Orchestrator.Manager.Deploys.State;
+using Orchestrator.Manager.Routes.Changes;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model.Problems;
-using Orchestrator.Shared.Model.Scheduling;
+using Orchestrator.Shared.Scheduling;
 
 namespace Orchestrator.Manager.Deploys.Changes;
 

@@ -1,11 +1,11 @@
 using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Users;
+using Orchestrator.Manager.Users.State;
+using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compose;
-using Orchestrator.Shared.Model.Networking;
-using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Users;
+using Orchestrator.Shared.Networking;
+using Orchestrator.Shared.ProjectFiles;
 
 namespace Orchestrator.Manager.Deploys.Changes;
 

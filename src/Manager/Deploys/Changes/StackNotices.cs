@@ -1,12 +1,13 @@
 using Orchestrator.Manager.Deploys.State;
+using Orchestrator.Manager.Previews.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Tasks;
+using Orchestrator.Shared.Changes;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Manager.Deploys.Changes;
 

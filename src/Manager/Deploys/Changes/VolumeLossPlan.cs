@@ -1,11 +1,13 @@
 using System.Globalization;
 using Orchestrator.Manager.Deploys.State;
+using Orchestrator.Manager.ProjectFiles.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.ProjectFiles;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Manager.Deploys.Changes;
 

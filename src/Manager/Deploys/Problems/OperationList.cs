@@ -5,8 +5,8 @@ using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.Model.Compatibility;
-using Orchestrator.Shared.Model.Failures;
-using Orchestrator.Shared.Model.Settings;
+using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Shared.Settings;
 
 namespace Orchestrator.Manager.Deploys.Problems;
 

@@ -1,3 +1,4 @@
+using Orchestrator.Manager.ProjectFiles.State;
 using Orchestrator.Manager.State.History;
 using Orchestrator.Shared.Model.Alerts;
 using Orchestrator.Shared.Model.Changes;

@@ -1,10 +1,10 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Tables;
+using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compose;
-using Orchestrator.Shared.Model.Failures;
-using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Routes;
+using Orchestrator.Shared.Verdicts;
 
 namespace Orchestrator.Manager.Deploys.State;
 

@@ -1,5 +1,5 @@
 using System.Text.Json.Serialization;
-using Orchestrator.Manager.State;
+using Orchestrator.Manager.Previews.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
 

@@ -1,4 +1,6 @@
 using Orchestrator.Manager.Deploys.State.Versions;
+using Orchestrator.Manager.Previews.State;
+using Orchestrator.Manager.Routes.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;

@@ -4,8 +4,8 @@ using Orchestrator.Manager.State.History;
 using Orchestrator.Manager.State.Replay;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Networking;
-using Orchestrator.Shared.Model.Volumes.Csi;
+using Orchestrator.Shared.Networking;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Manager.Deploys.State;
 

@@ -1,7 +1,8 @@
+using Orchestrator.Manager.Backups.State;
+using Orchestrator.Manager.Routes.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Replay;
-using Orchestrator.Manager.State.Routes;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 

@@ -1,8 +1,8 @@
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Quotas;
 using Orchestrator.Manager.State.Tables;
+using Orchestrator.Manager.Users.State.Quotas;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Scheduling;
+using Orchestrator.Shared.Scheduling;
 
 namespace Orchestrator.Manager.Dispatch.Autoscaling;
 

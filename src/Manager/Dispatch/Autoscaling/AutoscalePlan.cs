@@ -3,7 +3,7 @@ using System.Globalization;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Settings;
+using Orchestrator.Shared.Settings;
 
 namespace Orchestrator.Manager.Dispatch.Autoscaling;
 

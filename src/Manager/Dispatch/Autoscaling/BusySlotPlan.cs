@@ -1,5 +1,5 @@
+using Orchestrator.Manager.Routes.State;
 using Orchestrator.Manager.State.Networking;
-using Orchestrator.Manager.State.Routes;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
 

@@ -1,5 +1,5 @@
+using Orchestrator.Manager.Routes.State;
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Routes;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 

@@ -1,7 +1,7 @@
 using Orchestrator.Manager.Volumes.State;
+using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compose;
-using Orchestrator.Shared.Model.Networking;
+using Orchestrator.Shared.Networking;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Dispatch.Endpoints;

@@ -1,9 +1,9 @@
-using Orchestrator.Manager.Dispatch.Routes;
+using Orchestrator.Manager.Routes.Dispatch;
+using Orchestrator.Manager.Routes.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Networking;
-using Orchestrator.Manager.State.Routes;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Networking;
+using Orchestrator.Shared.Networking;
 
 namespace Orchestrator.Manager.Dispatch.Endpoints;
 

@@ -1,6 +1,7 @@
 using Orchestrator.Manager.State.Networking;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Networking;
+using Orchestrator.Shared.Networking;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Dispatch.Endpoints;

@@ -1,4 +1,4 @@
-using Orchestrator.Manager.State.Routes;
+using Orchestrator.Manager.Routes.State;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Dispatch.Endpoints;

@@ -1,7 +1,7 @@
+using Orchestrator.Manager.Routes.State;
 using Orchestrator.Manager.State.Networking;
-using Orchestrator.Manager.State.Routes;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Networking;
+using Orchestrator.Shared.Networking;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Dispatch.Endpoints;

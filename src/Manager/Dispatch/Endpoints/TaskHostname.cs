@@ -2,7 +2,7 @@ using System.Collections.Frozen;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Templates;
+using Orchestrator.Shared.Templates;
 
 namespace Orchestrator.Manager.Dispatch.Endpoints;
 

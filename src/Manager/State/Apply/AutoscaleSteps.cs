@@ -2,8 +2,8 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Replay;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Scheduling;
-using Orchestrator.Shared.Model.Settings;
+using Orchestrator.Shared.Scheduling;
+using Orchestrator.Shared.Settings;
 
 namespace Orchestrator.Manager.State.Apply;
 

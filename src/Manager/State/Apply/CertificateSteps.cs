@@ -1,5 +1,5 @@
+using Orchestrator.Manager.Routes.State.Certificates;
 using Orchestrator.Manager.State.Commands;
-using Orchestrator.Manager.State.RouteCertificates;
 using Orchestrator.Manager.State.Tables;
 
 namespace Orchestrator.Manager.State.Apply;

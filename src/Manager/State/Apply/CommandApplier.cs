@@ -1,7 +1,12 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
+using Orchestrator.Manager.Backups.State;
 using Orchestrator.Manager.Deploys.State;
+using Orchestrator.Manager.Previews.State;
+using Orchestrator.Manager.Routes.State;
+using Orchestrator.Manager.Standbys.State;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.Users.State;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;

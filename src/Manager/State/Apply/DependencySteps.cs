@@ -1,6 +1,6 @@
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Failures;
-using Orchestrator.Shared.Model.Validation;
+using Orchestrator.Shared.Validation;
+using Orchestrator.Shared.Verdicts;
 
 namespace Orchestrator.Manager.State.Apply;
 

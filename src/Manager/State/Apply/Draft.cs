@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Orchestrator.Manager.Deploys.State;
+using Orchestrator.Manager.Previews.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Replay;
 using Orchestrator.Manager.State.Tables;

@@ -1,4 +1,4 @@
-using Orchestrator.Manager.Deploys.State;
+using Orchestrator.Manager.Previews.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Networking;
 using Orchestrator.Manager.State.Replay;

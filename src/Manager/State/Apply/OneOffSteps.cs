@@ -1,5 +1,6 @@
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Tables;
+using Orchestrator.Manager.Users.State;
 
 namespace Orchestrator.Manager.State.Apply;
 

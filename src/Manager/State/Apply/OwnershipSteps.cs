@@ -1,15 +1,16 @@
 using Orchestrator.Manager.Deploys.State;
+using Orchestrator.Manager.Previews.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Images;
 using Orchestrator.Manager.State.Replay;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;
-using Orchestrator.Manager.State.Users;
+using Orchestrator.Manager.Users.State;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Routes.Traefik;
 using Orchestrator.Shared.Model.Users;
+using Orchestrator.Shared.Routes.Traefik;
 
 namespace Orchestrator.Manager.State.Apply;
 

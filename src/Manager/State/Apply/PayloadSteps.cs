@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Orchestrator.Manager.Routes.State;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;

@@ -3,6 +3,7 @@ using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes.Csi;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Manager.State.Apply;
 

@@ -1,10 +1,10 @@
 using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;
+using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compatibility;
-using Orchestrator.Shared.Model.Compose;
-using Orchestrator.Shared.Model.Failures;
+using Orchestrator.Shared.Verdicts;
 
 namespace Orchestrator.Manager.State.Apply;
 

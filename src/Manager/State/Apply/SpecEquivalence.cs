@@ -4,8 +4,9 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Json;
-using Orchestrator.Shared.Model.Validation;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.SharedFolders;
+using Orchestrator.Shared.Validation;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Manager.State.Apply;
 
@@ -27,7 +28,7 @@ internal static class SpecEquivalence
     /// <summary>Compares only the tasks. Both specs are of one service, so their modes are of one kind.</summary>
     internal static bool HasSameTasks(ServiceSpec a, ServiceSpec b) =>
         IsSame(a.Mode, VolumeMounts.WithoutSettings(a.TaskTemplate), VolumeMounts.WithoutSettings(b.TaskTemplate))
-        && SharedFolders.Names(a.TaskTemplate).ToHashSet().SetEquals(SharedFolders.Names(b.TaskTemplate));
+        && SharedFolderMounts.Names(a.TaskTemplate).ToHashSet().SetEquals(SharedFolderMounts.Names(b.TaskTemplate));
 
     /// <summary>The same by the rules of the draft's entry. In older ones, the settings of volumes are part of a task.</summary>
     internal static bool HasSameTasks(Draft draft, ServiceSpec a, ServiceSpec b) =>

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Orchestrator.Manager.Routes.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Replay;
 using Orchestrator.Manager.Volumes.State;

@@ -1,5 +1,5 @@
-using Orchestrator.Manager.State.Routes;
-using Orchestrator.Manager.State.RouteCertificates;
+using Orchestrator.Manager.Routes.State;
+using Orchestrator.Manager.Routes.State.Certificates;
 
 namespace Orchestrator.Manager.State.Commands;
 

@@ -1,6 +1,8 @@
 using System.Text.Json.Serialization;
+using Orchestrator.Manager.Backups.State;
 using Orchestrator.Manager.Deploys.State;
-using Orchestrator.Manager.State.Quotas;
+using Orchestrator.Manager.Users.State;
+using Orchestrator.Manager.Users.State.Quotas;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;

@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
 using Orchestrator.Manager.State.Nodes;
-using Orchestrator.Manager.State.Quotas;
+using Orchestrator.Manager.Users.State.Quotas;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 

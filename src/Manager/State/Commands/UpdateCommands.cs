@@ -12,7 +12,7 @@ internal sealed record ControlUpdate(ServiceId Id, UpdateAction Action) : Comman
 internal sealed record FailCanary(ServiceId Id, ulong SpecVersion, DateTimeOffset? ResumedAt, string Reason) : LeaderCommand;
 
 /// <summary>The leader's finding about a service's requests. Null: they no longer fail.</summary>
-internal sealed record SetFailingRequests(ServiceId Id, Shared.Model.Routes.RequestFailure? Failure) : LeaderCommand;
+internal sealed record SetFailingRequests(ServiceId Id, RequestFailure? Failure) : LeaderCommand;
 
 /// <summary>The request of a <see cref="ControlUpdate"/>.</summary>
 [JsonNames]

@@ -1,4 +1,4 @@
-using Orchestrator.Manager.State.Routes;
+using Orchestrator.Manager.Routes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Networking;
 

@@ -1,6 +1,7 @@
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Paths;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.ProjectFiles;
 
 namespace Orchestrator.Manager.State.Images;
 

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Orchestrator.Manager.State.History;
+using Orchestrator.Shared.Changes;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.Model.Formats;

@@ -1,7 +1,7 @@
 using Orchestrator.Manager.State.Replay;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Scheduling;
+using Orchestrator.Shared.Scheduling;
 
 namespace Orchestrator.Manager.State.Nodes;
 

@@ -1,6 +1,6 @@
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compatibility;
-using static Orchestrator.Shared.Model.Failures.NodeFaults;
+using static Orchestrator.Shared.Model.Problems.NodeFaults;
 
 namespace Orchestrator.Manager.State.Nodes;
 

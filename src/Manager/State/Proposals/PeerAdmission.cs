@@ -1,9 +1,11 @@
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Paths;
-using Orchestrator.Shared.Model.Scheduling;
-using Orchestrator.Shared.Model.Settings;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.ProjectFiles;
+using Orchestrator.Shared.Scheduling;
+using Orchestrator.Shared.Settings;
+using Orchestrator.Shared.SharedFolders;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Manager.State.Proposals;
 

@@ -1,3 +1,6 @@
+using Orchestrator.Manager.Backups.State;
+using Orchestrator.Manager.Previews.State;
+using Orchestrator.Manager.Routes.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Networking;
@@ -5,10 +8,11 @@ using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Networking;
-using Orchestrator.Shared.Model.Previews;
 using Orchestrator.Shared.Model.Users;
-using Orchestrator.Shared.Model.Validation;
-using Orchestrator.Shared.Model.Volumes.Csi;
+using Orchestrator.Shared.Networking;
+using Orchestrator.Shared.Previews;
+using Orchestrator.Shared.Validation;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Manager.State.Proposals;
 

@@ -1,6 +1,6 @@
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Validation;
+using Orchestrator.Shared.Validation;
 
 namespace Orchestrator.Manager.State.Proposals;
 

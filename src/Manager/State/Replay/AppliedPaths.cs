@@ -1,5 +1,6 @@
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Paths;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.ProjectFiles;
 
 namespace Orchestrator.Manager.State.Replay;
 

@@ -1,7 +1,7 @@
 using Orchestrator.Manager.State.Apply;
+using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compatibility;
-using Orchestrator.Shared.Model.Compose;
 
 namespace Orchestrator.Manager.State.Replay;
 

@@ -1,6 +1,6 @@
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Routes.Traefik;
+using Orchestrator.Shared.Routes.Traefik;
 
 namespace Orchestrator.Manager.State.Replay;
 

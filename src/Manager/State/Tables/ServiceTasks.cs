@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Failures;
+using Orchestrator.Shared.Verdicts;
 
 namespace Orchestrator.Manager.State.Tables;
 

@@ -1,6 +1,6 @@
 using Orchestrator.Manager.Deploys.State;
+using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Protocol;
 

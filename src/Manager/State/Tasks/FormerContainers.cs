@@ -1,6 +1,6 @@
 using Orchestrator.Manager.State.Tables;
+using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.State.Tasks;

@@ -1,9 +1,9 @@
 using Orchestrator.Manager.Deploys.State;
+using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compose;
-using Orchestrator.Shared.Model.Failures;
-using Orchestrator.Shared.Model.Networking;
 using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Shared.Networking;
+using Orchestrator.Shared.Verdicts;
 
 namespace Orchestrator.Manager.State.Tasks;
 

@@ -1,7 +1,7 @@
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Failures;
 using Orchestrator.Shared.Model.Problems;
-using Orchestrator.Shared.Model.Settings;
+using Orchestrator.Shared.Settings;
+using Orchestrator.Shared.Verdicts;
 
 namespace Orchestrator.Manager.State.Tasks;
 

@@ -5,6 +5,7 @@ using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Volumes.Csi;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Manager.Volumes.Api;
 

@@ -1,15 +1,18 @@
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.Deploys.Api;
+using Orchestrator.Manager.ProjectFiles.Api;
+using Orchestrator.Manager.Standbys.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Proposals;
-using Orchestrator.Manager.State.Users;
+using Orchestrator.Manager.Users.State;
 using Orchestrator.Manager.Volumes.State;
+using Orchestrator.Shared.Backups;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Manager.Volumes.Api;
 

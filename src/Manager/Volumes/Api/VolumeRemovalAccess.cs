@@ -1,7 +1,7 @@
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.Deploys.Changes;
-using Orchestrator.Manager.Deploys.State;
-using Orchestrator.Manager.State.Users;
+using Orchestrator.Manager.Previews.State;
+using Orchestrator.Manager.Users.State;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;

@@ -1,3 +1,4 @@
+using Orchestrator.Manager.Backups.Dispatch;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Networking;
 using Orchestrator.Manager.Volumes.State;

@@ -3,8 +3,10 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.ProjectFiles;
+using Orchestrator.Shared.SharedFolders;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Manager.Volumes.Leadership;
 
@@ -109,8 +111,8 @@ internal static class VolumeKeyPlan
 
     private static void AddSharedFolders(List<WorkKey> keys, TaskSpec? template)
     {
-        if (template is not null && SharedFolders.AreMountedBy(template))
-            keys.AddRange(SharedFolders.Names(template).Select(name => new VolumeKey(name)));
+        if (template is not null && SharedFolderMounts.AreMountedBy(template))
+            keys.AddRange(SharedFolderMounts.Names(template).Select(name => new VolumeKey(name)));
     }
 
     private static void AddService(List<WorkKey> keys, ClusterState before, ClusterState after, ServiceId id)

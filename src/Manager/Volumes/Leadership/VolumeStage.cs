@@ -1,7 +1,7 @@
 using Orchestrator.Manager.Leadership;
+using Orchestrator.Manager.SharedFolders;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
-using Orchestrator.Manager.Volumes.Sharing;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Hosting;
 

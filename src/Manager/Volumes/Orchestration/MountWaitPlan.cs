@@ -1,10 +1,13 @@
 using Orchestrator.Manager.Orchestration;
+using Orchestrator.Manager.ProjectFiles.State;
+using Orchestrator.Manager.SharedFolders.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.SharedFolders;
 
 namespace Orchestrator.Manager.Volumes.Orchestration;
 
@@ -22,7 +25,7 @@ internal static class MountWaitPlan
         if (slot.Context.FormerWriterWait is { } reason)
             return new(new(reason, ProblemTypes.TaskAwaitsService), IsForOthers: true);
         var state = slot.Context.State;
-        var wait = SharedFolders.AreMountedBy(task.Spec) ? AwaitSharedFolders(state, task) : null;
+        var wait = SharedFolderMounts.AreMountedBy(task.Spec) ? AwaitSharedFolders(state, task) : null;
         foreach (var mounted in SlotVolumes.For(task))
         {
             var claim = VolumeClaims.Decide(state, task, mounted);
@@ -55,7 +58,7 @@ internal static class MountWaitPlan
     /// <summary>The task's node then waits for its mount.</summary>
     private static MountWait? AwaitSharedFolders(ClusterState state, ServiceTask task)
     {
-        if (SharedFolders.Names(task.Spec).FirstOrDefault(name => !SharedFolderRules.IsReadyFor(state, task, name)) is not { } awaited)
+        if (SharedFolderMounts.Names(task.Spec).FirstOrDefault(name => !SharedFolderRules.IsReadyFor(state, task, name)) is not { } awaited)
             return null;
         var volume = state.Volumes.GetValueOrDefault(awaited);
         return new(volume is null ? null : VolumeReasons.Explain(state, volume) ?? ExplainFiles(volume));

@@ -1,8 +1,9 @@
+using Orchestrator.Manager.Previews.State;
 using Orchestrator.Manager.Problems;
-using Orchestrator.Manager.State;
 using Orchestrator.Shared.Metrics;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Manager.Volumes.Problems;
 

@@ -5,6 +5,7 @@ using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes.Csi;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Manager.Volumes.Scheduling;
 

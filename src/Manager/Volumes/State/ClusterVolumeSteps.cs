@@ -7,6 +7,7 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Volumes.Csi;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Manager.Volumes.State;
 

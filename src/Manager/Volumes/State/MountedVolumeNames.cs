@@ -1,7 +1,7 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Templates;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Templates;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Manager.Volumes.State;
 

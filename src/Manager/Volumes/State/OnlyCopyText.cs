@@ -1,4 +1,4 @@
-using Orchestrator.Shared.Model.Paths;
+using Orchestrator.Shared.ProjectFiles;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Volumes.State;

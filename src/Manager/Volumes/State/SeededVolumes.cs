@@ -3,9 +3,10 @@ using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compatibility;
-using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.ProjectFiles;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Manager.Volumes.State;
 

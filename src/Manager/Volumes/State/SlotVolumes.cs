@@ -2,8 +2,9 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compatibility;
-using Orchestrator.Shared.Model.Settings;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Settings;
+using Orchestrator.Shared.SharedFolders;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Manager.Volumes.State;
 
@@ -13,7 +14,7 @@ internal sealed record SlotVolume(string Name, Mount Mount)
 {
     /// <summary>Only <c>data: local</c> or <c>shared</c> on the volume itself lets an update run two writers.</summary>
     internal bool NeedsOneWriter =>
-        !Mount.ReadOnly && VolumeMounts.Labels(Mount).GetValueOrDefault(VolumeLabels.Data) is not ("local" or SharedFolders.Mode);
+        !Mount.ReadOnly && VolumeMounts.Labels(Mount).GetValueOrDefault(VolumeLabels.Data) is not ("local" or SharedFolderMounts.Mode);
 }
 
 /// <summary>

@@ -1,5 +1,7 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Standbys;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Manager.Volumes.State;
 

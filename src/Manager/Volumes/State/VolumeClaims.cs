@@ -3,6 +3,8 @@ using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.SharedFolders;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Manager.Volumes.State;
 

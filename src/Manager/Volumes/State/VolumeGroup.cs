@@ -1,8 +1,11 @@
+using Orchestrator.Manager.SharedFolders.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.SharedFolders;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Manager.Volumes.State;
 
@@ -91,7 +94,7 @@ internal sealed class VolumeGroup
 
     /// <summary>A path of another node keeps the tasks away, but the copies still save the volumes if that node is lost.</summary>
     internal bool MayKeepCopies(Node node) => Templates.All(template => NodeFit.Allows(node, template))
-        && (SharedFolderRules.HasProgram(node) || !Templates.Any(SharedFolders.AreMountedBy))
+        && (SharedFolderRules.HasProgram(node) || !Templates.Any(SharedFolderMounts.AreMountedBy))
         && Volumes.All(volume => volume.Share is null || SharedFolderRules.MayServe(State, volume.Name, node));
 
     internal OwnedVolume? FindPathElsewhere(Node node) => PinnedPaths.FirstOrDefault(volume => volume.Primary != node.Id);

@@ -1,3 +1,6 @@
+using Orchestrator.Manager.Backups.State;
+using Orchestrator.Manager.SharedFolders.State;
+using Orchestrator.Manager.Standbys.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Images;
 using Orchestrator.Manager.State.Nodes;
@@ -5,6 +8,8 @@ using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Standbys;
+using Orchestrator.Shared.Volumes;
 using static Orchestrator.Manager.Volumes.State.VolumeReasons;
 using static Orchestrator.Shared.Model.Problems.ProblemTypes;
 

@@ -1,9 +1,11 @@
 using System.Globalization;
+using Orchestrator.Manager.Standbys.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Volumes;
 using static Orchestrator.Shared.Model.Problems.ProblemTypes;
 
 namespace Orchestrator.Manager.Volumes.State;

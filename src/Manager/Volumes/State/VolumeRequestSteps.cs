@@ -1,3 +1,4 @@
+using Orchestrator.Manager.SharedFolders.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Nodes;
@@ -6,6 +7,8 @@ using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.SharedFolders;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Manager.Volumes.State;
 
@@ -141,7 +144,7 @@ internal static class VolumeRequestSteps
         if (draft.Nodes.TryGetValue(id, out var node) && group?.FindPathElsewhere(node) is { } path)
             return VolumeReasons.ExplainStay(draft.State, path);
         if (node is not null && group is { HasSharedFolder: true } && !SharedFolderRules.HasProgram(node))
-            return $"node {name} lacks GlusterFS: {SharedFolders.InstallAdvice}";
+            return $"node {name} lacks GlusterFS: {SharedFolderMounts.InstallAdvice}";
         return node is null ? $"node {name} is not in the cluster"
             : !ApplyChanges.VolumeRoles.IsKnownTo(node) ? $"node {name} runs a release before 0.11.0: upgrade it first"
             : !NodeFit.TakesVolumes(node) ? $"node {name} is not ready and active"

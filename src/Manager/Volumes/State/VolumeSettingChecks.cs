@@ -1,6 +1,8 @@
+using Orchestrator.Manager.SharedFolders.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.SharedFolders;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Manager.Volumes.State;
 

@@ -1,8 +1,8 @@
 using Orchestrator.Cli.Client;
 using Orchestrator.Server.Import.Sources;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Scheduling;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Scheduling;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Server.Import.Plans;
 

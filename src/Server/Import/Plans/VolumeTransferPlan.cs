@@ -1,7 +1,7 @@
 using Orchestrator.Server.Import.Sources;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Server.Import.Plans;
 

@@ -2,7 +2,7 @@ using Orchestrator.Cli.Compose.Parsing.Services;
 using Orchestrator.Cli.Compose.Values;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Templates;
+using Orchestrator.Shared.Templates;
 
 namespace Orchestrator.Server.Import.Sources;
 

@@ -3,7 +3,7 @@ using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Networking;
+using Orchestrator.Shared.Networking;
 
 namespace Orchestrator.Server.Import.Sources;
 

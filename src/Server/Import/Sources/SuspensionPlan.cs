@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Server.Import.Sources;
 

@@ -6,7 +6,7 @@ using Orchestrator.Cli.Commands.Stacks;
 using Orchestrator.Server.Import.Plans;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Scheduling;
+using Orchestrator.Shared.Scheduling;
 
 namespace Orchestrator.Server.Import.Transfer;
 

@@ -3,10 +3,9 @@ using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using System.Text;
 using Microsoft.AspNetCore.Http;
+using Orchestrator.Shared.Masking;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Json.Contracts;
-using Orchestrator.Shared.Model.Masking;
-using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Shared.Http.Json;
 

@@ -26,11 +26,6 @@ public sealed record ChangePlan
     /// <summary>Sentences about what the new sources of a deploy's mounts become.</summary>
     public IReadOnlyList<string> Mounts { get; init => field = value ?? []; } = [];
 
-    /// <summary>The plan for output that others read later, such as the log of a CI job.</summary>
-    public ChangePlan WithoutValues() => this with
-    {
-        Changes = [.. Changes.Select(change => change with { Settings = [.. change.Settings.Select(Confidential.Redact)] })],
-    };
 }
 
 /// <summary>An object that a change or a version affects.</summary>

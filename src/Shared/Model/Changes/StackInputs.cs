@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Orchestrator.Shared.Changes;
 
 namespace Orchestrator.Shared.Model.Changes;
 

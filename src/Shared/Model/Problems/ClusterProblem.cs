@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Orchestrator.Shared.Masking;
 using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Shared.Model.Problems;

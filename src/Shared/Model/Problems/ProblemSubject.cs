@@ -1,5 +1,3 @@
-using Orchestrator.Shared.Model.Failures;
-
 namespace Orchestrator.Shared.Model.Problems;
 
 /// <summary>The object that has a problem. <see cref="ClusterProblem"/> describes the members.</summary>

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Orchestrator.Shared.Compose;
 using static Orchestrator.Shared.Model.Problems.ProblemSeverity;
 
 namespace Orchestrator.Shared.Model.Problems;
@@ -37,7 +38,7 @@ public static partial class ProblemTypes
 
     public static ProblemType TaskUnhealthy { get; } = OfTasks("the program runs, but its health check fails", "log healthCheck", Logs, 10);
 
-    /// <summary>The task is not killed: see <see cref="Compose.ComposeRules.SlowStart"/>.</summary>
+    /// <summary>The task is not killed: see <see cref="ComposeRules.SlowStart"/>.</summary>
     public static ProblemType TaskNeverHealthy { get; } =
         OfTasks("if the program only starts slowly, give its health check a longer start_period", "log healthCheck", Logs, 10);
 

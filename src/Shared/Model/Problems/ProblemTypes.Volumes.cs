@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Orchestrator.Shared.SharedFolders;
 using static Orchestrator.Shared.Model.Problems.ProblemSeverity;
 
 namespace Orchestrator.Shared.Model.Problems;
@@ -235,7 +236,7 @@ public static partial class ProblemTypes
     public static ProblemType SharedFolderLacksProgram { get; } = Volume(
         "cannot be mounted on every node",
         "node {node}[more? and others lack][more! lacks] GlusterFS, so no task with the shared folder {name} runs there",
-        Volumes.SharedFolders.InstallAdvice,
+        SharedFolderMounts.InstallAdvice,
         "");
 
     private static ProblemType Volume(string effect, string message, string advice, string remedies, [CallerMemberName] string code = "") =>

@@ -1,6 +1,5 @@
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Routes;
 
 namespace Orchestrator.Shared.Model.Users;
 

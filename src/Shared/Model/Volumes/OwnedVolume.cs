@@ -1,5 +1,7 @@
 using System.Text.Json.Serialization;
+using Orchestrator.Shared.Backups;
 using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Standbys;
 
 namespace Orchestrator.Shared.Model.Volumes;
 
@@ -109,10 +111,6 @@ public sealed record OwnedVolume
     /// <summary>Its containers are frozen whenever the primary has no lease.</summary>
     [JsonIgnore]
     public bool NeedsLease => Standbys.Count > 0 && LeaseWaiver is not { EndedAt: null };
-
-    /// <summary>The length of the leases that the primary gets now.</summary>
-    [JsonIgnore]
-    public TimeSpan LeaseLength => ShortLease?.Length ?? FailoverPolicy.MaxLease;
 }
 
 /// <summary>A slot that mounts a volume.</summary>

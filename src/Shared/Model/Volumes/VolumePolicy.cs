@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Standbys;
 
 namespace Orchestrator.Shared.Model.Volumes;
 
@@ -17,6 +18,9 @@ public enum VolumeDataMode
 /// <summary>A volume's settings from <c>x-orch</c>. Mounts carry them as the volume's labels (<c>VolumeLabels</c>).</summary>
 public sealed record VolumePolicy
 {
+    /// <summary>The volume's label with <see cref="Data"/>.</summary>
+    internal const string DataLabel = "orch.data";
+
     /// <summary>Null: the cluster's default. Standby copies and a shared folder imply <see cref="VolumeDataMode.Follow"/>.</summary>
     public VolumeDataMode? Data { get; init; }
 

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Orchestrator.Shared.Backups;
 
 namespace Orchestrator.Shared.Model.Volumes;
 

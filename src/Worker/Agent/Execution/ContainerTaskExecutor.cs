@@ -7,9 +7,10 @@ using Orchestrator.Runtime.Disks;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Paths.Resolution;
 using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Shared.ProjectFiles;
 using Orchestrator.Shared.Protocol;
+using Orchestrator.Worker.Agent.Disks;
 using Orchestrator.Worker.Agent.Volumes.Csi;
 using Orchestrator.Worker.Engine.Containers;
 using Orchestrator.Worker.Engine.Containers.Health;
@@ -131,7 +132,7 @@ internal sealed class ContainerTaskExecutor(
     {
         if (!task.NamesImageVolumes || !task.ServiceLabels.TryGetValue(StackSpec.NamespaceLabel, out var stack))
             return request;
-        var named = AnonymousVolumePlan.ListForTask(task.Task, stack, await containers.Content.ListImageVolumesAsync(request.Image!, stop));
+        var named = AnonymousVolumes.ListForTask(task.Task, stack, await containers.Content.ListImageVolumesAsync(request.Image!, stop));
         return request with { HostConfig = request.HostConfig! with { Mounts = [.. request.HostConfig.Mounts, .. named] } };
     }
 

@@ -1,6 +1,6 @@
 using Orchestrator.Runtime.Archives;
+using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Engine.Containers;
 

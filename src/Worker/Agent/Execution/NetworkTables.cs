@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using System.Net;
 using Orchestrator.Runtime.Network;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Networking;
+using Orchestrator.Shared.Networking;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Network;
 using Orchestrator.Worker.Network.Overlay;

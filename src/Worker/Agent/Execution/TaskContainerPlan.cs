@@ -1,12 +1,12 @@
 using System.Globalization;
 using System.Text;
+using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Networking;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Networking;
 using Orchestrator.Shared.Protocol;
+using Orchestrator.Shared.Volumes;
 using Orchestrator.Worker.Engine.Containers;
 using Orchestrator.Worker.Engine.Containers.Plan;
 using Orchestrator.Worker.Network;

@@ -2,8 +2,8 @@ using System.Globalization;
 using System.Text;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Validation;
 using Orchestrator.Shared.Protocol;
+using Orchestrator.Shared.Validation;
 using Orchestrator.Worker.Engine.Containers.Payloads;
 
 namespace Orchestrator.Worker.Agent.Execution;

@@ -1,6 +1,6 @@
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Templates;
 using Orchestrator.Shared.Protocol;
+using Orchestrator.Shared.Templates;
 
 namespace Orchestrator.Worker.Agent.Execution;
 

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Shared.Protocol;
+using Orchestrator.Shared.Volumes;
 using Orchestrator.Worker.Agent.Execution;
 
 namespace Orchestrator.Worker.Agent.Load;

@@ -1,7 +1,7 @@
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Validation;
 using Orchestrator.Shared.Protocol;
+using Orchestrator.Shared.Validation;
 using Orchestrator.Worker.Agent.Execution;
 using Orchestrator.Worker.Engine.Containers;
 

@@ -1,6 +1,6 @@
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Paths;
+using Orchestrator.Shared.ProjectFiles;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Agent.Execution;
 using Orchestrator.Worker.Agent.Volumes;

@@ -1,5 +1,6 @@
 using Orchestrator.Runtime.Client;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Standbys;
+using Orchestrator.Worker.Agent.Standbys;
 using Orchestrator.Worker.Agent.Volumes;
 
 namespace Orchestrator.Worker.Agent.Stopping;

@@ -1,9 +1,9 @@
+using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compose;
-using Orchestrator.Shared.Model.Failures;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Protocol;
+using Orchestrator.Shared.Verdicts;
 using Orchestrator.Worker.Agent.Execution;
 using Orchestrator.Worker.Agent.Readiness;
 

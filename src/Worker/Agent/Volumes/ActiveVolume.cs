@@ -1,7 +1,13 @@
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
-using Orchestrator.Worker.Agent.Volumes.Sharing;
+using Orchestrator.Shared.Volumes;
+using Orchestrator.Worker.Agent.Backups;
+using Orchestrator.Worker.Agent.Moves;
+using Orchestrator.Worker.Agent.ProjectFiles;
+using Orchestrator.Worker.Agent.Replication;
+using Orchestrator.Worker.Agent.SharedFolders;
+using Orchestrator.Worker.Agent.Standbys;
 using Orchestrator.Worker.Volumes;
 using Orchestrator.Worker.Volumes.Owned;
 using Orchestrator.Worker.Volumes.Replication;

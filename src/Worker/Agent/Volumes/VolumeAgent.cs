@@ -3,9 +3,11 @@ using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Metrics;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
-using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Shared.Protocol;
-using Orchestrator.Worker.Agent.Volumes.Sharing;
+using Orchestrator.Shared.SharedFolders;
+using Orchestrator.Worker.Agent.Replication;
+using Orchestrator.Worker.Agent.SharedFolders;
+using Orchestrator.Worker.Agent.Standbys;
 using Orchestrator.Worker.Engine.Containers;
 using Orchestrator.Worker.Volumes.Backups;
 
@@ -164,7 +166,7 @@ public sealed class VolumeAgent
     internal string? WaitReason(TaskAssignment task)
     {
         var known = runners;
-        if (services.Shares is { } shares && SharedFolders.Names(task.Task.Spec).Select(shares.WaitReason).Max() is { } unmounted)
+        if (services.Shares is { } shares && SharedFolderMounts.Names(task.Task.Spec).Select(shares.WaitReason).Max() is { } unmounted)
             return unmounted;
         if (known.IsEmpty)
             return null;

@@ -1,5 +1,5 @@
 using Orchestrator.Worker.Engine.Containers;
-using Orchestrator.Worker.Volumes.Sharing;
+using Orchestrator.Worker.Volumes.SharedFolders;
 
 namespace Orchestrator.Worker.Agent.Volumes;
 

@@ -1,5 +1,7 @@
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Worker.Agent.Replication;
+using Orchestrator.Worker.Agent.Standbys;
 using Orchestrator.Worker.Volumes.Owned;
 
 namespace Orchestrator.Worker.Agent.Volumes;

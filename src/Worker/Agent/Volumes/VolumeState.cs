@@ -5,6 +5,9 @@ using Orchestrator.Runtime.Disks;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Json.Contracts;
+using Orchestrator.Worker.Agent.Backups;
+using Orchestrator.Worker.Agent.Replication;
+using Orchestrator.Worker.Agent.Standbys;
 using Orchestrator.Worker.Volumes.Owned;
 
 namespace Orchestrator.Worker.Agent.Volumes;

@@ -1,5 +1,8 @@
 using System.Collections.Immutable;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Worker.Agent.Backups;
+using Orchestrator.Worker.Agent.Replication;
+using Orchestrator.Worker.Agent.Standbys;
 using Orchestrator.Worker.Volumes;
 using Orchestrator.Worker.Volumes.Owned;
 using Orchestrator.Worker.Volumes.Replication;

@@ -1,6 +1,10 @@
 using System.Diagnostics;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Worker.Agent.Backups;
+using Orchestrator.Worker.Agent.ProjectFiles;
+using Orchestrator.Worker.Agent.Replication;
+using Orchestrator.Worker.Agent.Standbys;
 using Orchestrator.Worker.Volumes;
 using Orchestrator.Worker.Volumes.Owned;
 using Orchestrator.Worker.Volumes.Replication;

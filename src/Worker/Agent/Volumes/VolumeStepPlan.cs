@@ -1,5 +1,8 @@
 using System.Diagnostics;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Volumes;
+using Orchestrator.Worker.Agent.Replication;
+using Orchestrator.Worker.Agent.Standbys;
 using Orchestrator.Worker.Volumes;
 using Orchestrator.Worker.Volumes.Owned;
 using Orchestrator.Worker.Volumes.Replication;

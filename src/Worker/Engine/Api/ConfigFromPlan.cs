@@ -1,5 +1,5 @@
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Networking;
+using Orchestrator.Shared.Networking;
 using Orchestrator.Worker.Network;
 
 namespace Orchestrator.Worker.Engine.Api;

@@ -1,11 +1,11 @@
 using Orchestrator.Linux;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Volumes;
 using Orchestrator.Worker.Engine.Containers;
-using Orchestrator.Worker.Engine.Disk;
+using Orchestrator.Worker.Engine.Disks;
 using Orchestrator.Worker.Images.Build.Caches;
-using Orchestrator.Worker.Images.Paths;
+using Orchestrator.Worker.Images.ProjectFiles;
 using Orchestrator.Worker.Volumes;
 
 namespace Orchestrator.Worker.Engine.Api;

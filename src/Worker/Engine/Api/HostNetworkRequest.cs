@@ -4,7 +4,7 @@ using System.Net;
 using System.Net.Sockets;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Networking;
+using Orchestrator.Shared.Networking;
 using Orchestrator.Worker.Network;
 using Orchestrator.Worker.Network.Plan;
 

@@ -1,7 +1,7 @@
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Images;
-using Orchestrator.Worker.Images.Paths;
+using Orchestrator.Worker.Images.ProjectFiles;
 
 namespace Orchestrator.Worker.Engine.Api;
 

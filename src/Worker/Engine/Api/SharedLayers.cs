@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Http;
 using Orchestrator.Shared.Http;
 using Orchestrator.Worker.Images;
 using Orchestrator.Worker.Images.Content;
-using Orchestrator.Worker.Images.Sharing;
+using Orchestrator.Worker.Images.PeerDownloads;
 
 namespace Orchestrator.Worker.Engine.Api;
 

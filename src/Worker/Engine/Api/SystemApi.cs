@@ -5,7 +5,7 @@ using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Validation;
+using Orchestrator.Shared.Validation;
 using Orchestrator.Worker.Engine.Containers;
 
 namespace Orchestrator.Worker.Engine.Api;

@@ -1,6 +1,6 @@
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Volumes;
 using Orchestrator.Worker.Volumes;
 using Orchestrator.Worker.Volumes.Owned;
 using Orchestrator.Worker.Volumes.Plan;

@@ -2,9 +2,10 @@ using System.Security.Cryptography;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Worker.Engine.Containers.Paths;
+using Orchestrator.Shared.Scheduling;
 using Orchestrator.Worker.Engine.Containers.Payloads;
 using Orchestrator.Worker.Engine.Containers.Plan;
+using Orchestrator.Worker.Engine.ProjectFiles;
 using Orchestrator.Worker.Images;
 using Orchestrator.Worker.Volumes;
 

@@ -4,7 +4,7 @@ using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Engine.Containers.Payloads;
 using Orchestrator.Worker.Engine.Containers.Plan;
 using Orchestrator.Worker.Volumes;
-using Orchestrator.Worker.Volumes.Sharing;
+using Orchestrator.Worker.Volumes.SharedFolders;
 
 namespace Orchestrator.Worker.Engine.Containers;
 

@@ -8,12 +8,12 @@ using Orchestrator.Worker.Engine.Containers.AppArmor;
 using Orchestrator.Worker.Engine.Containers.Cdi;
 using Orchestrator.Worker.Engine.Containers.Logs.Archive;
 using Orchestrator.Worker.Engine.Containers.Memory;
-using Orchestrator.Worker.Engine.Containers.Paths;
 using Orchestrator.Worker.Engine.Containers.Plan;
-using Orchestrator.Worker.Engine.Containers.Sharing;
 using Orchestrator.Worker.Engine.Events;
+using Orchestrator.Worker.Engine.ProjectFiles;
+using Orchestrator.Worker.Engine.SharedFolders;
 using Orchestrator.Worker.Images;
-using Orchestrator.Worker.Images.Paths;
+using Orchestrator.Worker.Images.ProjectFiles;
 using Orchestrator.Worker.Network.Host;
 using Orchestrator.Worker.Volumes;
 

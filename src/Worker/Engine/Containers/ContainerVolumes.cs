@@ -4,9 +4,9 @@ using Orchestrator.Runtime.Spec;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Worker.Engine.Containers.Paths;
 using Orchestrator.Worker.Engine.Containers.Plan;
-using Orchestrator.Worker.Engine.Containers.Sharing;
+using Orchestrator.Worker.Engine.ProjectFiles;
+using Orchestrator.Worker.Engine.SharedFolders;
 using Orchestrator.Worker.Volumes;
 
 namespace Orchestrator.Worker.Engine.Containers;

@@ -4,7 +4,7 @@ using Orchestrator.Runtime.Spec;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Validation;
+using Orchestrator.Shared.Validation;
 using Orchestrator.Worker.Engine.Containers.Cdi;
 
 namespace Orchestrator.Worker.Engine.Containers;

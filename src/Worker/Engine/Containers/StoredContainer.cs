@@ -4,7 +4,7 @@ using Orchestrator.Runtime;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Json;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.SharedFolders;
 
 namespace Orchestrator.Worker.Engine.Containers;
 
@@ -94,7 +94,7 @@ public sealed record StoredMount
     public bool NoCopy { get; init; }
 
     /// <summary>The volume is on its primary, so this node's store knows nothing of the mount.</summary>
-    internal bool IsSharedFolder => Type == "volume" && SharedFolders.AreNamedBy(Labels);
+    internal bool IsSharedFolder => Type == "volume" && SharedFolderMounts.AreNamedBy(Labels);
 
     internal bool IsInStore => Type == "volume" && !IsSharedFolder;
 

@@ -1,6 +1,6 @@
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Worker.Images.Content;
-using Orchestrator.Worker.Images.Paths;
+using Orchestrator.Worker.Images.ProjectFiles;
 
 namespace Orchestrator.Worker.Images.Archives;
 

@@ -4,7 +4,7 @@ using Orchestrator.Runtime.Disks;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Worker.Images.Sharing;
+using Orchestrator.Worker.Images.PeerDownloads;
 using Orchestrator.Worker.Images.Trust;
 using Orchestrator.Worker.Images.Unpack;
 

@@ -2,8 +2,8 @@ using System.Collections.Immutable;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Worker.Images.Content;
-using Orchestrator.Worker.Images.Paths;
-using Orchestrator.Worker.Images.Sharing;
+using Orchestrator.Worker.Images.PeerDownloads;
+using Orchestrator.Worker.Images.ProjectFiles;
 using Orchestrator.Worker.Images.Trust;
 
 namespace Orchestrator.Worker.Images.Registry;

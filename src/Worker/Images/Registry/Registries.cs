@@ -4,7 +4,7 @@ using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Worker.Images.Content;
-using Orchestrator.Worker.Images.Sharing;
+using Orchestrator.Worker.Images.PeerDownloads;
 using Orchestrator.Worker.Images.Trust;
 
 namespace Orchestrator.Worker.Images.Registry;

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Orchestrator.Linux;
-using Orchestrator.Shared.Model.Networking;
+using Orchestrator.Shared.Networking;
 
 namespace Orchestrator.Worker.Network.Bridge;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Net;
 using Orchestrator.Linux.Netlink;
-using Orchestrator.Shared.Model.Networking;
+using Orchestrator.Shared.Networking;
 using Orchestrator.Worker.Network.Plan;
 
 namespace Orchestrator.Worker.Network.FastPath;

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Net;
 using Orchestrator.Linux;
-using Orchestrator.Shared.Model.Networking;
+using Orchestrator.Shared.Networking;
 
 namespace Orchestrator.Worker.Network.Overlay;
 

@@ -1,5 +1,5 @@
 using System.Net.Sockets;
-using Orchestrator.Shared.Model.Networking;
+using Orchestrator.Shared.Networking;
 
 namespace Orchestrator.Worker.Network.Overlay;
 

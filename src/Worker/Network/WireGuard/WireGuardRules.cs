@@ -1,5 +1,5 @@
 using Orchestrator.Linux.Netlink;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.SharedFolders;
 using Orchestrator.Worker.Network.Firewalls;
 using Orchestrator.Worker.Network.Overlay;
 using Orchestrator.Worker.Network.Plan;
@@ -50,7 +50,7 @@ internal static class WireGuardRules
         if (clusterPort is { } cluster)
         {
             Admit(NftExpressions.Tcp, cluster);
-            Admit(NftExpressions.Tcp, cluster + SharedFolders.PortOffset);
+            Admit(NftExpressions.Tcp, cluster + SharedFolderMounts.PortOffset);
         }
 
         batch.AddRule("input", rule => rule.Verdict(NftVerdict.Drop));

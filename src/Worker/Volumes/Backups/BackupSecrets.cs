@@ -1,3 +1,4 @@
+using Orchestrator.Shared.Backups;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Volumes;
 

@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
+using Orchestrator.Shared.Backups;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Worker.Volumes.Backups;

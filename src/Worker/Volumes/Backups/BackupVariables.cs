@@ -1,3 +1,4 @@
+using Orchestrator.Shared.Backups;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Shared.Streams;

@@ -1,4 +1,5 @@
 using Orchestrator.Linux;
+using Orchestrator.Shared.Backups;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Worker.Volumes.Replication;
 

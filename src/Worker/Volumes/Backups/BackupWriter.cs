@@ -1,5 +1,6 @@
 using System.Globalization;
 using Orchestrator.Linux;
+using Orchestrator.Shared.Backups;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Worker.Volumes.Replication;

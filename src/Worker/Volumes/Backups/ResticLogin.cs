@@ -1,6 +1,7 @@
 using System.Text;
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Linux;
+using Orchestrator.Shared.Backups;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Shared.Streams;
 

@@ -4,6 +4,7 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes.Csi;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Worker.Volumes.Csi;
 

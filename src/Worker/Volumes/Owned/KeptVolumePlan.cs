@@ -1,5 +1,6 @@
 using System.Globalization;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Worker.Volumes.Owned;
 

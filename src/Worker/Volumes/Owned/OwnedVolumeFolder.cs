@@ -1,6 +1,6 @@
 using Orchestrator.Linux;
 using Orchestrator.Shared.Hosting;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Volumes;
 using Orchestrator.Worker.Volumes.Replication;
 
 namespace Orchestrator.Worker.Volumes.Owned;

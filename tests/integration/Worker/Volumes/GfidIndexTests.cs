@@ -1,5 +1,5 @@
 using Orchestrator.Linux;
-using Orchestrator.Worker.Volumes.Sharing;
+using Orchestrator.Worker.Volumes.SharedFolders;
 
 namespace Orchestrator.Tests.Integration.Worker.Volumes;
 

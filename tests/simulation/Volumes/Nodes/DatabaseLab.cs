@@ -1,9 +1,11 @@
-using Orchestrator.Manager.State.Commands;
 using Microsoft.Extensions.Logging;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Standbys;
+using Orchestrator.Shared.Volumes;
 using Orchestrator.Tests.Simulation.Liveness;
 
 namespace Orchestrator.Tests.Simulation.Volumes.Nodes;

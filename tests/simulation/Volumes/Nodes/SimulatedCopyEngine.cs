@@ -2,6 +2,8 @@ using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
+using Orchestrator.Worker.Agent.Replication;
+using Orchestrator.Worker.Agent.Standbys;
 using Orchestrator.Worker.Agent.Volumes;
 using Orchestrator.Worker.Volumes.Replication;
 

@@ -1,3 +1,4 @@
+using Orchestrator.Manager.Standbys.State;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;

@@ -1,4 +1,4 @@
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Standbys;
 using static Orchestrator.Tests.Simulation.Volumes.Nodes.StackLab;
 
 namespace Orchestrator.Tests.Simulation.Volumes.Nodes;

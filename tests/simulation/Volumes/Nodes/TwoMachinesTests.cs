@@ -1,3 +1,4 @@
+using Orchestrator.Manager.Standbys.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Templates;
+using Orchestrator.Shared.Templates;
 
 namespace Orchestrator.Tests.Unit.Cli.Commands;
 

@@ -1,6 +1,7 @@
 using Orchestrator.Cli.Commands.Tasks;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Shared.Verdicts;
 
 namespace Orchestrator.Tests.Unit.Cli.Commands;
 
@@ -35,6 +36,6 @@ internal sealed class FakeVerdicts
                 failures.Add(failure);
         }
 
-        return VerdictPlan.Judge(service, new(ServiceProgress.Count(service, slots.Values), failures), scope, now);
+        return VerdictPlan.Judge(service, new(ProgressPlan.Count(service, slots.Values), failures), scope, now);
     }
 }

@@ -1,7 +1,7 @@
 using System.Text;
 using Microsoft.AspNetCore.Http;
+using Orchestrator.Shared.Changes;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Tests.Unit.Cli.Commands.Volumes;
 

@@ -1,7 +1,7 @@
 using Orchestrator.Cli.Commands.Tasks;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Routes;
-using Orchestrator.Shared.Model.Settings;
+using Orchestrator.Shared.Routes;
+using Orchestrator.Shared.Settings;
 
 namespace Orchestrator.Tests.Unit.Cli.Commands;
 

@@ -1,5 +1,5 @@
 using Orchestrator.Cli.Compose.Conversion;
-using Orchestrator.Shared.Model.Templates;
+using Orchestrator.Shared.Templates;
 
 namespace Orchestrator.Tests.Unit.Cli.Compose;
 

@@ -2,7 +2,7 @@ using System.Text.Json;
 using FsCheck;
 using FsCheck.Fluent;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Templates;
+using Orchestrator.Shared.Templates;
 
 namespace Orchestrator.Tests.Unit.Cli.Output;
 

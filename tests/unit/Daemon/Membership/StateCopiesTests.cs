@@ -1,9 +1,9 @@
 using System.Security.Cryptography;
 using Orchestrator.Daemon.Identity;
 using Orchestrator.Daemon.Takeover;
+using Orchestrator.Manager.Backups.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
-using Orchestrator.Manager.State.Backups;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Security;

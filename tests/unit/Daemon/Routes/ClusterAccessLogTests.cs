@@ -5,7 +5,6 @@ using Orchestrator.Daemon.Routes;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
-using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Tests.Doubles;
 using Orchestrator.Tests.Unit.Manager;
 

@@ -2,8 +2,8 @@ using Orchestrator.Daemon.Routes;
 using Orchestrator.Proxy;
 using Orchestrator.Shared.Metrics;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Protocol;
+using Orchestrator.Shared.Routes;
 
 namespace Orchestrator.Tests.Unit.Daemon.Routes;
 

@@ -1,7 +1,7 @@
 using System.Text;
 using Orchestrator.Daemon.Routes;
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
-using Orchestrator.Shared.Model.Routes;
 
 namespace Orchestrator.Tests.Unit.Daemon.Routes;
 

@@ -5,7 +5,7 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Metrics;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
-using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Verdicts;
 using Orchestrator.Tests.Unit.Manager.Problems;
 
 namespace Orchestrator.Tests.Unit.Manager.Alerts;

@@ -2,7 +2,7 @@ using Orchestrator.Manager.Dispatch;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Networking;
+using Orchestrator.Shared.Networking;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Tests.Unit.Manager.Api;
 using Orchestrator.Tests.Unit.Manager.Dispatch;

@@ -2,7 +2,7 @@ using Orchestrator.Manager.Dispatch.Endpoints;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Networking;
+using Orchestrator.Shared.Networking;
 using Orchestrator.Tests.Unit.Manager.Dispatch;
 using Orchestrator.Tests.Unit.Manager.Orchestration;
 

@@ -1,9 +1,9 @@
 using Orchestrator.Manager.Api;
+using Orchestrator.Manager.Backups.State;
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Backups;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
-using Orchestrator.Tests.Unit.Manager.State.Backups;
+using Orchestrator.Tests.Unit.Manager.Backups;
 
 namespace Orchestrator.Tests.Unit.Manager.Api;
 

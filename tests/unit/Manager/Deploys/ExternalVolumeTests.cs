@@ -2,8 +2,7 @@ using Orchestrator.Manager.Deploys.Changes;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Paths;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Volumes;
 using Orchestrator.Tests.Unit.Manager.Problems;
 using Orchestrator.Tests.Unit.Manager.Volumes;
 

@@ -1,9 +1,9 @@
 using Orchestrator.Manager.State.Apply;
+using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Json;
-using Orchestrator.Shared.Model.Paths;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.ProjectFiles;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Tests.Unit.Manager.Deploys;
 

@@ -1,7 +1,7 @@
 using Orchestrator.Manager.Deploys.State;
-using Orchestrator.Manager.State.Routes;
+using Orchestrator.Manager.Routes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Scheduling;
+using Orchestrator.Shared.Scheduling;
 using Orchestrator.Tests.Doubles;
 using static Orchestrator.Tests.Doubles.StackLab;
 

@@ -1,6 +1,6 @@
 using Orchestrator.Manager.Dispatch.Endpoints;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Networking;
+using Orchestrator.Shared.Networking;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Tests.Unit.Manager.Deploys;
 

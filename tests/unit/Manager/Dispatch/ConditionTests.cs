@@ -5,9 +5,9 @@ using Orchestrator.Manager.Dispatch;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Failures;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Protocol;
+using Orchestrator.Shared.Verdicts;
 
 namespace Orchestrator.Tests.Unit.Manager.Dispatch;
 

@@ -6,6 +6,7 @@ using Orchestrator.Manager.Volumes.Api;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Volumes;
 using static Orchestrator.Tests.Unit.Manager.Rebalancing.PlacementScene;
 
 namespace Orchestrator.Tests.Unit.Manager.Images;

@@ -1,6 +1,6 @@
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Validation;
+using Orchestrator.Shared.Validation;
 using Orchestrator.Tests.Doubles;
 
 namespace Orchestrator.Tests.Unit.Manager.Orchestration;

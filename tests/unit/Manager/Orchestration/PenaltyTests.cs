@@ -1,7 +1,7 @@
 using Orchestrator.Cli.Commands.Tasks;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Paths;
+using Orchestrator.Shared.ProjectFiles;
 
 namespace Orchestrator.Tests.Unit.Manager.Orchestration;
 

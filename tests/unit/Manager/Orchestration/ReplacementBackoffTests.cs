@@ -1,7 +1,7 @@
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Volumes;
 using Orchestrator.Tests.Unit.Manager.Rebalancing;
 using static Orchestrator.Tests.Unit.Manager.Rebalancing.PlacementScene;
 

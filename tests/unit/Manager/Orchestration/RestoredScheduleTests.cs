@@ -1,4 +1,4 @@
-using Orchestrator.Manager.State.Backups;
+using Orchestrator.Manager.Backups.State;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Tests.Unit.Manager.Orchestration;

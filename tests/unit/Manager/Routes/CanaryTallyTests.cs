@@ -1,4 +1,4 @@
-using Orchestrator.Manager.Dispatch.Routes;
+using Orchestrator.Manager.Routes.Dispatch;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
 using Orchestrator.Tests.Unit.Manager.Dispatch;

@@ -1,9 +1,9 @@
-using Orchestrator.Manager.Problems;
+using Orchestrator.Manager.Routes.Problems;
+using Orchestrator.Manager.Routes.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
-using Orchestrator.Manager.State.Routes;
+using Orchestrator.Manager.Users.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Tests.Unit.Manager.Dispatch;
 using Orchestrator.Tests.Unit.Manager.Users;

@@ -1,9 +1,8 @@
+using Orchestrator.Manager.Routes.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
-using Orchestrator.Manager.State.Routes;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Tests.Doubles;
 using Orchestrator.Tests.Unit.Manager.Api;
 

@@ -1,8 +1,7 @@
+using Orchestrator.Manager.Routes.State;
 using Orchestrator.Manager.State.Commands;
-using Orchestrator.Manager.State.Routes;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Tests.Doubles;
 using Orchestrator.Tests.Unit.Manager.Api;
 using Orchestrator.Tests.Unit.Shared.Http;

@@ -6,7 +6,7 @@ using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.WhatIf;
 using Orchestrator.Shared.Metrics;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Volumes;
 using Orchestrator.Tests.Unit.Manager.Rebalancing;
 using static Orchestrator.Tests.Unit.Manager.Rebalancing.PlacementScene;
 

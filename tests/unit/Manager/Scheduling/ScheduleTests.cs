@@ -1,6 +1,6 @@
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Scheduling;
+using Orchestrator.Shared.Scheduling;
 
 namespace Orchestrator.Tests.Unit.Manager.Scheduling;
 

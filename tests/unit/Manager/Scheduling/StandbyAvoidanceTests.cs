@@ -1,5 +1,5 @@
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Volumes;
 using Orchestrator.Tests.Unit.Manager.Rebalancing;
 using static Orchestrator.Tests.Unit.Manager.Rebalancing.PlacementScene;
 

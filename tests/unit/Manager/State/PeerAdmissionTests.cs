@@ -1,7 +1,7 @@
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Proposals;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Paths;
+using Orchestrator.Shared.ProjectFiles;
 using Orchestrator.Tests.Unit.Manager.Rebalancing;
 
 namespace Orchestrator.Tests.Unit.Manager.State;

@@ -1,6 +1,6 @@
+using Orchestrator.Manager.Users.State;
 using Orchestrator.Manager.Volumes.State;
-using Orchestrator.Manager.State.Users;
-using Orchestrator.Tests.Unit.Manager.Volumes;
+using Orchestrator.Tests.Unit.Manager.Backups;
 
 namespace Orchestrator.Tests.Unit.Manager.Users;
 

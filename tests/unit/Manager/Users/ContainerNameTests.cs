@@ -1,5 +1,6 @@
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.State.Tasks;
+using Orchestrator.Manager.Users.Api;
 using static Orchestrator.Tests.Unit.Manager.Users.UserScene;
 
 namespace Orchestrator.Tests.Unit.Manager.Users;

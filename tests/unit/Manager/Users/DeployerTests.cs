@@ -2,6 +2,8 @@ using Microsoft.AspNetCore.Http;
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.Users.Api;
+using Orchestrator.Manager.Users.State;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model.Engine;
 using static Orchestrator.Tests.Unit.Manager.Users.UserScene;

@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Http;
-using Orchestrator.Manager.Api;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.Users.Api;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Tests.Unit.Shared.Http;

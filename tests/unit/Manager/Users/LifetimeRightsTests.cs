@@ -1,15 +1,15 @@
 using Microsoft.AspNetCore.Http;
-using Orchestrator.Manager.Api;
+using Orchestrator.Manager.Backups.State;
 using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
-using Orchestrator.Manager.State.Users;
+using Orchestrator.Manager.Users.Api;
+using Orchestrator.Manager.Users.State;
 using Orchestrator.Manager.Volumes.Api;
-using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
+using Orchestrator.Tests.Unit.Manager.Backups;
 using Orchestrator.Tests.Unit.Manager.Deploys;
-using Orchestrator.Tests.Unit.Manager.Volumes;
 using Orchestrator.Tests.Unit.Shared.Http;
 using static Orchestrator.Tests.Unit.Manager.Users.PreviewScene;
 

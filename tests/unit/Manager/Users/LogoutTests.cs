@@ -1,6 +1,5 @@
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Commands;
-using Orchestrator.Manager.State.Users;
+using Orchestrator.Manager.Users.State;
 using Orchestrator.Shared.Model.Users;
 
 namespace Orchestrator.Tests.Unit.Manager.Users;

@@ -1,6 +1,7 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.Users.State;
 using Orchestrator.Manager.Volumes;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
@@ -130,7 +131,7 @@ public sealed class OwnershipTests
         Assert.Contains(reason, Refuse(), StringComparison.Ordinal);
 
         string? Refuse() =>
-            Orchestrator.Manager.Api.UserAccess.Describe(scene.User("ci"), () => scene.State).RefuseImageName("shop_agent:2");
+            Orchestrator.Manager.Users.Api.UserAccess.Describe(scene.User("ci"), () => scene.State).RefuseImageName("shop_agent:2");
     }
 
     [Fact]

@@ -1,10 +1,10 @@
-using Orchestrator.Manager.Api;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
-using Orchestrator.Manager.State.Users;
+using Orchestrator.Manager.Users.Api;
+using Orchestrator.Manager.Users.State;
 using Orchestrator.Shared.Model.Users;
+using Orchestrator.Tests.Unit.Manager.Backups;
 using Orchestrator.Tests.Unit.Manager.Deploys;
-using Orchestrator.Tests.Unit.Manager.Volumes;
 using static Orchestrator.Tests.Unit.Manager.Users.PreviewScene;
 
 namespace Orchestrator.Tests.Unit.Manager.Users;

@@ -1,6 +1,6 @@
-using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.Users.State;
 using Orchestrator.Shared.Model.Users;
-using Orchestrator.Tests.Unit.Manager.Volumes;
+using Orchestrator.Tests.Unit.Manager.Backups;
 
 namespace Orchestrator.Tests.Unit.Manager.Users;
 

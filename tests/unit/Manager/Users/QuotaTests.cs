@@ -1,8 +1,9 @@
+using Orchestrator.Manager.Disks.Dispatch;
 using Orchestrator.Manager.Dispatch.Autoscaling;
-using Orchestrator.Manager.Dispatch.Quotas;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
-using Orchestrator.Manager.State.Quotas;
+using Orchestrator.Manager.Users.State;
+using Orchestrator.Manager.Users.State.Quotas;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Quotas;
 using Orchestrator.Shared.Protocol;

@@ -1,6 +1,6 @@
 using Orchestrator.Manager.Registry;
 using Orchestrator.Manager.State.Commands;
-using Orchestrator.Manager.State.Users;
+using Orchestrator.Manager.Users.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Json;
@@ -56,7 +56,7 @@ public sealed class RegistryRightsTests
     {
         var scene = await CreateAsync();
         var hash = RegistryTokens.Hash(await PasswordAsync(scene));
-        Assert.Null(Orchestrator.Manager.Api.UserAccess.FindUser(scene.State, hash, isToken: true));
+        Assert.Null(Orchestrator.Manager.Users.Api.UserAccess.FindUser(scene.State, hash, isToken: true));
         Assert.Equal([hash], Hashes(scene));
         scene.Do(new RotateUser("ci", new("next", "next")) { At = scene.Scene.Now });
         Assert.DoesNotContain(hash, Hashes(scene), StringComparer.Ordinal);

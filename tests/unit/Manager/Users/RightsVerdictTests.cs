@@ -1,7 +1,7 @@
 using System.Threading.Channels;
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.Users.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Tests.Doubles;
 

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Manager.Api;
+using Orchestrator.Manager.Users.Api;
 using Orchestrator.Shared.Http;
 using Orchestrator.Tests.Unit.Shared.Http;
 using static Orchestrator.Tests.Unit.Manager.Users.UserScene;

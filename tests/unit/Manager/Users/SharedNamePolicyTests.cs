@@ -1,4 +1,4 @@
-using Orchestrator.Manager.Problems;
+using Orchestrator.Manager.Routes.Problems;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model.Problems;

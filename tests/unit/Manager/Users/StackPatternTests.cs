@@ -1,11 +1,11 @@
-using Orchestrator.Manager.Api;
 using Orchestrator.Manager.State.Commands;
-using Orchestrator.Manager.State.Users;
+using Orchestrator.Manager.Users.Api;
+using Orchestrator.Manager.Users.State;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Users;
-using Orchestrator.Shared.Model.Validation;
-using Orchestrator.Tests.Unit.Manager.Volumes;
+using Orchestrator.Shared.Validation;
+using Orchestrator.Tests.Unit.Manager.Backups;
 using static Orchestrator.Tests.Unit.Manager.Users.PreviewScene;
 
 namespace Orchestrator.Tests.Unit.Manager.Users;

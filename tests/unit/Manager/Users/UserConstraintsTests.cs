@@ -1,5 +1,6 @@
 using Orchestrator.Manager.Api;
-using Orchestrator.Manager.State.Users;
+using Orchestrator.Manager.Users.Api;
+using Orchestrator.Manager.Users.State;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Users;

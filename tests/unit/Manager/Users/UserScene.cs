@@ -1,10 +1,10 @@
 using Microsoft.AspNetCore.Http;
-using Orchestrator.Manager.Api;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Proposals;
-using Orchestrator.Manager.State.Users;
+using Orchestrator.Manager.Users.Api;
+using Orchestrator.Manager.Users.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Users;

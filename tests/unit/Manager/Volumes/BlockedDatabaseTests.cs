@@ -1,4 +1,5 @@
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Tests.Unit.Manager.Standbys;
 
 namespace Orchestrator.Tests.Unit.Manager.Volumes;
 

@@ -1,6 +1,6 @@
 using Orchestrator.Manager.Api;
-using Orchestrator.Manager.Deploys.Api;
 using Orchestrator.Manager.Deploys.Changes;
+using Orchestrator.Manager.ProjectFiles.Api;
 using Orchestrator.Manager.Rebalancing;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
@@ -9,9 +9,9 @@ using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Manager.WhatIf;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Paths;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.ProjectFiles;
 using Orchestrator.Shared.Protocol;
+using Orchestrator.Shared.Volumes;
 using Orchestrator.Tests.Unit.Manager.Problems;
 
 namespace Orchestrator.Tests.Unit.Manager.Volumes;

@@ -4,6 +4,7 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Tests.Unit.Manager.Standbys;
 
 namespace Orchestrator.Tests.Unit.Manager.Volumes;
 

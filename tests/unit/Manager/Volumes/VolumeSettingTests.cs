@@ -1,7 +1,7 @@
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Volumes;
 using Orchestrator.Tests.Unit.Manager.Api;
 
 namespace Orchestrator.Tests.Unit.Manager.Volumes;

@@ -2,7 +2,7 @@ using Orchestrator.Manager.Deploys.Api;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Volumes;
 using Orchestrator.Tests.Unit.Manager.Rebalancing;
 using static Orchestrator.Tests.Unit.Manager.Rebalancing.PlacementScene;
 

@@ -4,7 +4,7 @@ using Orchestrator.Server.Import.Sources;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Json;
-using Orchestrator.Shared.Model.Templates;
+using Orchestrator.Shared.Templates;
 
 namespace Orchestrator.Tests.Unit.Server.Import;
 

@@ -1,6 +1,7 @@
 using Orchestrator.Server.Import.Plans;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Tests.Unit.Server.Import;
 

@@ -3,7 +3,7 @@ using Orchestrator.Cli.Commands;
 using Orchestrator.Lab;
 using Orchestrator.Server.Lab;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Settings;
+using Orchestrator.Shared.Settings;
 
 namespace Orchestrator.Tests.Unit.Server.Lab;
 

@@ -1,5 +1,5 @@
 using Orchestrator.Shared.Model.Alerts;
-using Orchestrator.Shared.Model.Validation;
+using Orchestrator.Shared.Validation;
 
 namespace Orchestrator.Tests.Unit.Shared.Model;
 

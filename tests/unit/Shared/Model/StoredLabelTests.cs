@@ -1,6 +1,6 @@
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Settings;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Settings;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Tests.Unit.Shared.Model;
 

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Paths;
+using Orchestrator.Shared.ProjectFiles;
 using Orchestrator.Worker.Volumes;
 using Orchestrator.Worker.Volumes.Plan;
 

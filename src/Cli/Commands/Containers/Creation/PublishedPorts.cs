@@ -1,7 +1,7 @@
 using System.Globalization;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Networking;
+using Orchestrator.Shared.Networking;
 
 namespace Orchestrator.Cli.Commands.Containers.Creation;
 

@@ -3,6 +3,7 @@ using Orchestrator.Cli.Commands.Volumes;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Cli.Commands.Nodes.Hosts;
 

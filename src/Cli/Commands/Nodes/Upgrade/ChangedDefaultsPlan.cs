@@ -1,10 +1,10 @@
 using Orchestrator.Cli.Compose.Questions;
+using Orchestrator.Shared.Compose;
+using Orchestrator.Shared.Masking;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compose;
-using Orchestrator.Shared.Model.Masking;
-using Orchestrator.Shared.Model.Paths;
-using Orchestrator.Shared.Model.Routes;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.ProjectFiles;
+using Orchestrator.Shared.Routes;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Cli.Commands.Nodes.Upgrade;
 

@@ -1,5 +1,5 @@
-using Orchestrator.Shared.Model.Compose;
-using Orchestrator.Shared.Model.Networking;
+using Orchestrator.Shared.Compose;
+using Orchestrator.Shared.Networking;
 
 namespace Orchestrator.Cli.Compose.Parsing.Services;
 

@@ -1,5 +1,5 @@
+using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Compose.Parsing.Services;

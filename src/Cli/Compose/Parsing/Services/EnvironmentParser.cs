@@ -1,5 +1,5 @@
 using Orchestrator.Cli.Compose.Syntax;
-using Orchestrator.Shared.Model.Compose;
+using Orchestrator.Shared.Compose;
 
 namespace Orchestrator.Cli.Compose.Parsing.Services;
 

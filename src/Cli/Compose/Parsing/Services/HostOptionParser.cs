@@ -1,8 +1,8 @@
 using Orchestrator.Cli.Compose.Values;
+using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Validation;
+using Orchestrator.Shared.Validation;
 
 namespace Orchestrator.Cli.Compose.Parsing.Services;
 

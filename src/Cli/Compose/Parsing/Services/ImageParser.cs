@@ -1,6 +1,6 @@
 using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Cli.Compose.Values;
-using Orchestrator.Shared.Model.Compose;
+using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Compose.Parsing.Services;

@@ -1,8 +1,8 @@
 using Orchestrator.Cli.Compose.Values;
+using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Volumes.Csi;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Cli.Compose.Parsing.Services;
 

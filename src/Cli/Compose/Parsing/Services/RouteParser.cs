@@ -1,6 +1,6 @@
+using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compose;
-using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Routes;
 
 namespace Orchestrator.Cli.Compose.Parsing.Services;
 

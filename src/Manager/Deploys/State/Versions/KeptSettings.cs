@@ -1,7 +1,8 @@
 using Orchestrator.Manager.State.History;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Routes;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Routes;
+using Orchestrator.Shared.SharedFolders;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Manager.Deploys.State.Versions;
 
@@ -84,7 +85,7 @@ internal sealed class KeptSettings(IReadOnlyList<StackItem> today, IReadOnlyList
 
         // Whether the tasks mount a shared folder belongs to their version, like the placement that depends on it.
         if (mount.IsSharedFolder != current.IsSharedFolder)
-            labels[VolumeLabels.Data] = mount.IsSharedFolder ? SharedFolders.Mode : "follow";
+            labels[VolumeLabels.Data] = mount.IsSharedFolder ? SharedFolderMounts.Mode : "follow";
         var sorted = new SortedDictionary<string, string>(labels, StringComparer.Ordinal);
         var isSame = sorted.SequenceEqual(VolumeMounts.Labels(mount).OrderBy(label => label.Key, StringComparer.Ordinal));
         return isSame ? mount : mount with { VolumeOptions = (mount.VolumeOptions ?? new()) with { Labels = sorted } };

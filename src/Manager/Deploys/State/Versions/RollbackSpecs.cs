@@ -1,6 +1,6 @@
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.History;
-using Orchestrator.Manager.State.Users;
+using Orchestrator.Manager.Users.State;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 

@@ -1,6 +1,6 @@
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Volumes.Csi;
+using Orchestrator.Shared.Volumes;
 using Orchestrator.Worker.Agent.Execution;
 using Orchestrator.Worker.Volumes.Csi;
 

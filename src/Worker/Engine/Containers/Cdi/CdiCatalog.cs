@@ -1,8 +1,8 @@
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Scheduling;
-using Orchestrator.Shared.Model.Validation;
+using Orchestrator.Shared.Scheduling;
+using Orchestrator.Shared.Validation;
 
 namespace Orchestrator.Worker.Engine.Containers.Cdi;
 

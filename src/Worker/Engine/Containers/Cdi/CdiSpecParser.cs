@@ -2,7 +2,7 @@ using System.Text;
 using System.Text.Json;
 using Orchestrator.Shared.Http.Json;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Validation;
+using Orchestrator.Shared.Validation;
 
 namespace Orchestrator.Worker.Engine.Containers.Cdi;
 

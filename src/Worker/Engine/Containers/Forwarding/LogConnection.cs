@@ -2,7 +2,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http;
-using Orchestrator.Shared.Model.Validation;
+using Orchestrator.Shared.Validation;
 
 namespace Orchestrator.Worker.Engine.Containers.Forwarding;
 

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Validation;
+using Orchestrator.Shared.Validation;
 using Orchestrator.Worker.Engine.Containers.Plan;
 
 namespace Orchestrator.Worker.Engine.Containers.Forwarding;

@@ -7,8 +7,8 @@ using Orchestrator.Runtime.Network;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Networking;
-using Orchestrator.Shared.Model.Validation;
+using Orchestrator.Shared.Networking;
+using Orchestrator.Shared.Validation;
 using Orchestrator.Worker.Network;
 using Orchestrator.Worker.Network.Plan;
 

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Orchestrator.Runtime.Spec;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Validation;
+using Orchestrator.Shared.Validation;
 
 namespace Orchestrator.Worker.Engine.Containers.Plan;
 

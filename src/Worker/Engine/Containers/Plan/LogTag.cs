@@ -1,4 +1,4 @@
-using Orchestrator.Shared.Model.Validation;
+using Orchestrator.Shared.Validation;
 
 namespace Orchestrator.Worker.Engine.Containers.Plan;
 

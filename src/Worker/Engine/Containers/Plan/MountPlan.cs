@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 using Orchestrator.Runtime.Spec;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Validation;
+using Orchestrator.Shared.Validation;
 using Orchestrator.Worker.Volumes.Plan;
 
 namespace Orchestrator.Worker.Engine.Containers.Plan;

@@ -3,7 +3,7 @@ using Orchestrator.Runtime;
 using Orchestrator.Runtime.Spec;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Validation;
+using Orchestrator.Shared.Validation;
 
 namespace Orchestrator.Worker.Engine.Containers.Plan;
 

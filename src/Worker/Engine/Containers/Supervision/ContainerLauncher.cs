@@ -9,7 +9,7 @@ using Orchestrator.Worker.Engine.Containers.Cdi;
 using Orchestrator.Worker.Engine.Containers.Memory;
 using Orchestrator.Worker.Engine.Containers.Payloads;
 using Orchestrator.Worker.Engine.Containers.Plan;
-using Orchestrator.Worker.Engine.Containers.Sharing;
+using Orchestrator.Worker.Engine.SharedFolders;
 using Orchestrator.Worker.Images;
 using Orchestrator.Worker.Images.Unpack;
 using Orchestrator.Worker.Network;

@@ -1,6 +1,6 @@
 using System.Globalization;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Validation;
+using Orchestrator.Shared.Validation;
 using Orchestrator.Worker.Images.Build.Dockerfile;
 
 namespace Orchestrator.Worker.Images.Build.Mounts;

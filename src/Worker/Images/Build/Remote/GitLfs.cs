@@ -1,7 +1,8 @@
 using Orchestrator.Files;
 using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Paths;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Worker.Images.Build.Remote;
 

@@ -1,7 +1,7 @@
 using System.Text;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
-using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Routes;
 
 namespace Orchestrator.Tests.Unit.Cli.Commands.Routes;
 

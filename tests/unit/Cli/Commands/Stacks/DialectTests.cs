@@ -1,8 +1,8 @@
 using Orchestrator.Cli.Compose.Conversion;
+using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Json;
-using Orchestrator.Tests.Unit.Cli.Commands.Stacks.Mounts;
+using Orchestrator.Tests.Unit.Cli.Commands.ProjectFiles;
 
 namespace Orchestrator.Tests.Unit.Cli.Commands.Stacks;
 

@@ -3,7 +3,6 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Json;
-using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Tests.Support;
 using Orchestrator.Tests.Unit.Cli.Commands.Registries;
 

@@ -1,6 +1,7 @@
 using Orchestrator.Cli.Commands.Top;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Shared.Verdicts;
 
 namespace Orchestrator.Tests.Unit.Cli.Commands.Top;
 

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Orchestrator.Shared.Backups;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Worker.Volumes.Backups;
 

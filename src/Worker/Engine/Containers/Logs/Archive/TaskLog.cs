@@ -2,7 +2,6 @@ using System.Globalization;
 using Orchestrator.Runtime;
 using Orchestrator.Runtime.Logs;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Engine.Containers.Plan;
 
@@ -114,7 +113,7 @@ internal sealed record TaskLog(ArchivedTask Task, string Path, LogFormat Format)
         var isUnhealthy = state.Health?.Status == HealthStatus.Unhealthy;
         if (state.StoppedByUser && !isUnhealthy)
             return TaskEnding.Normal;
-        return followsFailure && state.FinishedAt - state.StartedAt < SlotJudge.CrashLoopWindow ? TaskEnding.Repeated
+        return followsFailure && state.FinishedAt - state.StartedAt < FailureStreak.Window ? TaskEnding.Repeated
             : state.ExitCode != 0 || isUnhealthy ? TaskEnding.Failed
             : TaskEnding.Normal;
     }

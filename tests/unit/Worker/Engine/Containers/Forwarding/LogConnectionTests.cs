@@ -5,8 +5,8 @@ using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using Orchestrator.Shared.Model.Validation;
 using Orchestrator.Shared.Security;
+using Orchestrator.Shared.Validation;
 using Orchestrator.Worker.Engine.Containers.Forwarding;
 
 namespace Orchestrator.Tests.Unit.Worker.Engine.Containers.Forwarding;

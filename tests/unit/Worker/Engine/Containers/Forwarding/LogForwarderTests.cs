@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Runtime;
 using Orchestrator.Runtime.Logs;
 using Orchestrator.Shared.Hosting;
-using Orchestrator.Shared.Model.Validation;
+using Orchestrator.Shared.Validation;
 using Orchestrator.Shim.Logs;
 using Orchestrator.Worker.Engine.Containers.Forwarding;
 using Orchestrator.Worker.Engine.Containers.Logs;

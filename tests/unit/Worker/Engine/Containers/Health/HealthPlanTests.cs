@@ -1,6 +1,6 @@
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Validation;
+using Orchestrator.Shared.Validation;
 using Orchestrator.Worker.Engine.Containers.Health;
 using Orchestrator.Worker.Images;
 

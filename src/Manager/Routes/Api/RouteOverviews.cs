@@ -1,0 +1,77 @@
+using Orchestrator.Manager.Routes.Acme;
+using Orchestrator.Manager.Routes.Problems;
+using Orchestrator.Manager.Routes.State;
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.Volumes.State;
+using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Masking;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Routes;
+
+namespace Orchestrator.Manager.Routes.Api;
+
+/// <summary>Describes the routes from the replicated state alone, so that every manager says the same.</summary>
+internal static class RouteOverviews
+{
+    private const string NoTask = "no task of the service serves";
+
+    /// <summary>Passes over the nodes and over the tasks of the routed services. The result is in the order of hosts and paths.</summary>
+    /// <param name="state">The whole state: the routes are chosen for the caller afterwards.</param>
+    internal static IReadOnlyList<RouteOverview> List(ClusterState state, DateTimeOffset now, ApiRequest request)
+    {
+        if (state.RouteIndex.IsEmpty)
+            return [];
+        var (nodes, closed) = (ProxyNodes.List(state).ToList(), ProxyPorts.ListClosed(state));
+        var proxies = DescribeProxies(state, nodes, isRedacted: request.IsRedacted || request.Deployer is not null);
+        return
+        [
+            .. state.RouteIndex.ByService.Values.Where(service => request.Deployer?.OwnsService(service.Id.Value) ?? true)
+                .SelectMany(service => RouteProblems.Describe(state, service, int.MaxValue), Row)
+                .OrderBy(row => row.Route.Host, StringComparer.Ordinal).ThenBy(row => row.Route.Path, StringComparer.Ordinal),
+        ];
+
+        RouteOverview Row(RoutedService service, RouteState found)
+        {
+            var isIdle = found.Forwards && state.Services.GetValueOrDefault(service.Id)?.AutoscaleStatus is { Replicas: 0 };
+            var labels = request.IsRedacted && service.Problems.Count > 0
+                ? [$"a label is not understood: {Confidential.Hidden}"]
+                : service.Problems;
+            string?[] problems =
+            [
+                found.Problem?.Line ?? (found is { Forwards: true, Backends: [] } && !isIdle ? NoTask : null),
+                nodes.Count == 0 ? RouteProblems.FindNoProxy(state, service, found.Route).Line : proxies,
+                RouteProblems.FindRecordProblem(state, service, found.Route)?.Line,
+            ];
+            return new()
+            {
+                Route = found.Route, ServiceId = service.Id, ServiceName = service.Name, Url = Url(state.RouteIndex.Config, found.Route),
+                Backends = found.Backends, IsScaledToZero = isIdle, Certificate = CertificateOverviews.Build(state, found.Route, now),
+                Problems = [.. problems.OfType<string>(), .. labels], LabelProblems = labels,
+                IsBlocked = ProxyPorts.Block(state.RouteIndex.Config, found.Route, closed),
+            };
+        }
+    }
+
+    /// <summary>A failing proxy is the problem of its node, and concerns every route.</summary>
+    private static string? DescribeProxies(ClusterState state, List<Node> nodes, bool isRedacted)
+    {
+        var failing = (from node in nodes
+                       where node.Status.State != NodeState.Down
+                       from condition in node.Status.Conditions.Where(StopsProxy).Take(1)
+                       let shown = isRedacted ? Confidential.Redact(condition) : condition
+                       select $"on node {VolumeReasons.Hostname(state, node.Id)}, {shown.Message}")
+            .Order(StringComparer.Ordinal).ToList();
+        return failing.Count <= 1 ? failing.FirstOrDefault() : $"{failing[0]} (the proxies of {failing.Count} nodes fail)";
+    }
+
+    private static bool StopsProxy(NodeCondition condition) =>
+        condition is { Type: ConditionTypes.ProxyFailing, Subject: not (ProxySubjects.Routes or ProxySubjects.Upgrade) };
+
+    internal static string Url(ProxyConfig config, HttpRoute route)
+    {
+        var (scheme, port, usual) = route.Schemes == RouteSchemes.Http ? ("http", config.HttpPort, 80) : ("https", config.HttpsPort, 443);
+        var host = HostNames.InUrl(route.Host);
+        return FormattableString.Invariant($"{scheme}://{host}{(port is null || port == usual ? "" : $":{port}")}{route.Path}");
+    }
+}

@@ -1,0 +1,35 @@
+using Orchestrator.Manager.State;
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Manager.Routes.State;
+
+/// <summary>Finds the proxies' ports that other programs hold.</summary>
+internal static class ProxyPorts
+{
+    /// <summary>The ports that no proxy of a ready node can open. It passes over the nodes only if one has such a condition.</summary>
+    internal static List<int> ListClosed(ClusterState state)
+    {
+        var troubled = state.NodeIndex.WithConditions.Values.Where(node => IsReadyProxy(state, node)).ToList();
+        return troubled.Count == 0 ? [] :
+        [
+            .. from port in state.RouteIndex.Config.ListPorts()
+               where troubled.Exists(node => Lacks(node, port))
+               where state.Nodes.Values.All(node => !IsReadyProxy(state, node) || Lacks(node, port))
+               select port,
+        ];
+    }
+
+    /// <summary>Whether no visitor reaches the route.</summary>
+    internal static bool Block(ProxyConfig config, HttpRoute route, List<int> closed)
+    {
+        var hasHttp = route.Schemes != RouteSchemes.Https && !closed.Contains(config.HttpPort ?? ProxyConfig.DefaultHttpPort);
+        var hasHttps = route.Schemes != RouteSchemes.Http && !closed.Contains(config.HttpsPort ?? ProxyConfig.DefaultHttpsPort);
+        return !hasHttp && !hasHttps;
+    }
+
+    private static bool IsReadyProxy(ClusterState state, Node node) =>
+        node.Status.State == NodeState.Ready && ProxyNodes.Includes(state, node);
+
+    private static bool Lacks(Node node, int port) => node.Status.Conditions.Any(
+        condition => condition.Type == ConditionTypes.ProxyFailing && condition.Subject == FormattableString.Invariant($"{port}/tcp"));
+}

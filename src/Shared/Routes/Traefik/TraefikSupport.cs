@@ -1,0 +1,14 @@
+namespace Orchestrator.Shared.Routes.Traefik;
+
+/// <summary>The labels that all nodes understand. Apply compares the routes' claims, so all managers have to read them alike.</summary>
+public enum TraefikSupport
+{
+    /// <summary>A manager runs release 0.11.0.</summary>
+    Basic,
+
+    /// <summary>Also forward authentication, rewrites, conditions and CORS. A node runs release 0.12.0.</summary>
+    Extended,
+
+    /// <summary>Also error pages, and several routers for one path by the client's address.</summary>
+    Full,
+}

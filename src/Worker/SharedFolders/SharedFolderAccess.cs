@@ -1,0 +1,31 @@
+using System.Net;
+using Orchestrator.Runtime.Wire;
+using Orchestrator.Shared.Security;
+using Orchestrator.Worker.Agent.SharedFolders;
+using Orchestrator.Worker.Engine.Containers;
+using Orchestrator.Worker.Network.Host;
+using Orchestrator.Worker.Volumes.SharedFolders;
+
+namespace Orchestrator.Worker.SharedFolders;
+
+/// <summary>Composes the host's parts of shared folders, and takes the daemon's calls for them.</summary>
+public sealed class SharedFolderAccess
+{
+    internal SharedFolderAccess(WorkerHost worker, WorkerHostOptions options, ContainerServices services, HostNetworks networks)
+    {
+        var (paths, group) = (new SharePaths(options.ExecRoot), $"{worker.InstanceGroup}/{ShimPaths.SharesGroupName}");
+        Host = new(paths, new(services, paths), new(paths, group), new(paths, options.ShimCommand, group, options.Time))
+        {
+            ListContainers = () => worker.Containers.Snapshots(), AdmitPort = networks.Firewall.UseSharedFolderPort,
+        };
+    }
+
+    internal SharingHost Host { get; }
+
+    /// <summary>Call it before the agent runs.</summary>
+    /// <param name="clusterPort">The address at which the daemon listens for other nodes.</param>
+    public void UseNode(CredentialHolder credentials, IPEndPoint clusterPort) => Host.Node = new(credentials, clusterPort);
+
+    /// <summary>Kills the servers, while no agent runs that would start them again.</summary>
+    public Task StopServersAsync() => Task.WhenAll(Host.Servers.List().Select(Host.Servers.StopAsync));
+}
