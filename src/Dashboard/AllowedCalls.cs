@@ -5,7 +5,7 @@ internal static class AllowedCalls
 {
     /// <summary>
     /// The calls that <c>--read-only</c> allows; it refuses all others. The method is not enough to decide that: a GET may open a terminal
-    /// or download a task's secrets, and the preview of a stack uses the operator's registry logins and reveals whether a guessed secret is
+    /// or download a task's secrets, and the dry run of a stack uses the operator's registry logins and reveals whether a guessed secret is
     /// right.
     /// </summary>
     internal static readonly string[] ReadOnly =

@@ -13,9 +13,9 @@ public sealed partial class ManagerHost
         ? Task.FromResult<IReadOnlyList<string>>([])
         : new DeployPulls(cluster, options.NodeId, OpenImages, options.Time).RunAsync(change, stop);
 
-    /// <inheritdoc cref="ImageReplicaWaiter.WaitAsync"/>
+    /// <inheritdoc cref="ImageCopyWaiter.WaitAsync"/>
     public Task<IReadOnlyList<string>> AwaitImageCopiesAsync(IEnumerable<string> services, INodeImages own, CancellationToken stop) =>
-        new ImageReplicaWaiter(cluster, options.NodeId, own, options.Time).WaitAsync(services, stop);
+        new ImageCopyWaiter(cluster, options.NodeId, own, options.Time).WaitAsync(services, stop);
 
     /// <inheritdoc cref="LostImageCheck.FindAsync"/>
     public Task<IReadOnlyList<string>> FindLostImagesAsync(IEnumerable<string> names, CancellationToken stop) => options.Images is null

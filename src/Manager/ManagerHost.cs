@@ -51,7 +51,7 @@ public sealed partial class ManagerHost : IAsyncDisposable
     private readonly Dispatcher dispatcher;
     private readonly ControlLoop control;
     private readonly ClusterVolumeLoop? clusterVolumes;
-    private readonly ImageReplicaLoop? images;
+    private readonly ImageCopyLoop? images;
     private readonly DeliveryLoop deliveries;
     private readonly HeartbeatLoop heartbeat;
     private readonly LeaderLossLoop leaderLoss;
@@ -144,7 +144,7 @@ public sealed partial class ManagerHost : IAsyncDisposable
         dispatcher.HeartbeatReceived += stackDisks.Add;
         control = new(For<ControlLoop>(), ids) { BeforeSleep = options.BeforeSleep };
         clusterVolumes = options.Csi is { } csi ? new(For<ClusterVolumeLoop>(), csi) : null;
-        images = options.Images is { } open ? new(For<ImageReplicaLoop>(), node => open(cluster.Current, node, peers.Channel(node))) : null;
+        images = options.Images is { } open ? new(For<ImageCopyLoop>(), node => open(cluster.Current, node, peers.Channel(node))) : null;
         var webhooks = new WebhookSender(options.Time) { FindSecret = name => cluster.Current.SecretData(name) };
         deliveries = new(For<AlertLoop>(), webhooks);
         heartbeat = new(For<AlertLoop>(), webhooks);

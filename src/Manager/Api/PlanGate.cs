@@ -25,7 +25,7 @@ internal sealed class PlanGate(TimeProvider time)
         }
         catch (OperationCanceledException) when (deadline.HasPassed)
         {
-            throw new ApiException(503, "this manager is busy with other previews: try again, or ask another manager");
+            throw new ApiException(503, "this manager is busy with other dry runs: try again, or ask another manager");
         }
     }
 }

@@ -14,7 +14,7 @@ internal sealed class RebalanceApi(ClusterAccess access, PlanGate gate)
     internal void Map(ClusterRoutes router)
     {
         router.Map("GET", "/orch/rebalance", Permission.ReadCluster, InspectAsync);
-        router.Map("GET", "/orch/rebalance/preview", Permission.ReadCluster, PreviewAsync);
+        router.Map("GET", "/orch/rebalance/preview", Permission.ReadCluster, DryRunAsync);
         router.Map("POST", "/orch/rebalance", Permission.Admin, BeginAsync);
         router.Map("DELETE", "/orch/rebalance", Permission.Admin, async request =>
         {
@@ -37,30 +37,30 @@ internal sealed class RebalanceApi(ClusterAccess access, PlanGate gate)
         return request.ReplyAsync(state.Rebalance is { } run ? run with { Moves = Show(state, run.Moves) } : new RebalanceRun());
     }
 
-    private async Task PreviewAsync(ApiRequest request)
+    private async Task DryRunAsync(ApiRequest request)
     {
-        var preview = await PlanAsync(new() { Services = request.Queries("service"), WithData = request.Flag("with-data") }, request.Stop);
-        await request.ReplyAsync(preview with { Moves = Show(access.State, preview.Moves) });
+        var dryRun = await PlanAsync(new() { Services = request.Queries("service"), WithData = request.Flag("with-data") }, request.Stop);
+        await request.ReplyAsync(dryRun with { Moves = Show(access.State, dryRun.Moves) });
     }
 
     private async Task BeginAsync(ApiRequest request)
     {
         var wanted = await request.StrictBodyAsync<RebalanceRequest>();
-        var preview = await PlanAsync(wanted, request.Stop);
-        if (wanted.Digest is { Length: > 0 } && wanted.Digest != preview.Digest)
-            throw new ApiException(409, "the cluster has changed since the preview, and other tasks would move: nothing was moved");
-        if (preview.Moves.Count == 0)
+        var dryRun = await PlanAsync(wanted, request.Stop);
+        if (wanted.Digest is { Length: > 0 } && wanted.Digest != dryRun.Digest)
+            throw new ApiException(409, "the cluster has changed since the dry run, and other tasks would move: nothing was moved");
+        if (dryRun.Moves.Count == 0)
         {
             await request.ReplyAsync(new RebalanceRun());
             return;
         }
 
-        var command = new BeginRebalance(ClusterAccess.NewId(), preview.Moves, IsAutomatic: false) { At = access.Now };
+        var command = new BeginRebalance(ClusterAccess.NewId(), dryRun.Moves, IsAutomatic: false) { At = access.Now };
         await access.ProposeAsync(command, request);
         await InspectAsync(request);
     }
 
-    private Task<RebalancePreview> PlanAsync(RebalanceRequest wanted, CancellationToken stop) => gate.RunAsync(() =>
+    private Task<RebalanceDryRun> PlanAsync(RebalanceRequest wanted, CancellationToken stop) => gate.RunAsync(() =>
     {
         var state = access.State;
         var lookups = new LookupProblems();

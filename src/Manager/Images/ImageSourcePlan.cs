@@ -31,7 +31,7 @@ public static class ImageSourcePlan
         if (services.Count == 0 && isPulled)
             services = PulledImagePlan.ListServices(state, record, node);
         var isManager = state.NodeIndex.Managers.ContainsKey(node);
-        if (services.Count == 0 && !isManager && !ImageReplicaPlan.Candidates(state, record).Contains(node))
+        if (services.Count == 0 && !isManager && !ImageCopyPlan.Candidates(state, record).Contains(node))
             return null;
         return isPulled && state.Nodes.TryGetValue(node, out var asking)
             ? PullQueuePlan.Plan(state, record, services, asking)

@@ -188,11 +188,11 @@ internal sealed class ImageWork
         }
 
         graces.Remove(name);
-        if (ImageReplicaPlan.LacksCopy(state, image))
+        if (ImageCopyPlan.LacksCopy(state, image))
             lacking.Add(name);
-        var plan = lacking.Contains(name) && demand.IsOfOldVersion(state, name) && !ImageReplicaPlan.HasLostHolder(state, image)
+        var plan = lacking.Contains(name) && demand.IsOfOldVersion(state, name) && !ImageCopyPlan.HasLostHolder(state, image)
             ? new([], [.. image.Failures.Select(failure => failure.Node)])
-            : ImageReplicaPlan.Plan(state, image, users, node => IsDelayed(name, node, now));
+            : ImageCopyPlan.Plan(state, image, users, node => IsDelayed(name, node, now));
         var pulled = PlanPulled(image, users, copyTime, now);
         foreach (var node in plan.Forget.Except(pulled?.Candidates ?? []))
             observed.Enqueue(new(name, node));
@@ -208,7 +208,7 @@ internal sealed class ImageWork
         var services = users.Services.Order().Select(id => state.Services[id]).ToList();
         var isWanted = state.Nodes.Count > 1 && !demand.IsOfOldVersion(state, image.Name);
         var shortages = isWanted ? PulledImagePlan.ListShortages(state, image, services.ConvertAll(service => service.Spec)) : [];
-        if (!isWanted || shortages.Count > 0 || !ImageReplicaPlan.HasTwoCopies(state, image))
+        if (!isWanted || shortages.Count > 0 || !ImageCopyPlan.HasTwoCopies(state, image))
             lacking.Add(image.Name);
         shortages.RemoveAll(shortage => shortage.Candidates.Count == 0);
         if (shortages.Count == 0)

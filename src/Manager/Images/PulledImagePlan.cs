@@ -71,7 +71,7 @@ internal sealed record PulledImagePlan(
         return lacking.ConvertAll(
             architecture => new ImageShortage(architecture, holders[architecture].Count(), [.. Choose(architecture)]));
 
-        IEnumerable<Node> ListNodes(string architecture) => ImageReplicaPlan.Rotated(state, image.Name)
+        IEnumerable<Node> ListNodes(string architecture) => ImageCopyPlan.Rotated(state, image.Name)
             .Where(node => IsAvailable(node) && PulledImages.ArchitectureOf(node) == architecture);
 
         // A node that has the image, or will need it, spends no space on the copy.

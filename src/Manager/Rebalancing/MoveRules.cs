@@ -14,7 +14,7 @@ namespace Orchestrator.Manager.Rebalancing;
 /// <param name="IsTemporary">It passes by itself.</param>
 internal sealed record MoveBlocker(string Reason, bool IsTemporary = false);
 
-/// <summary>Decides which tasks a rebalancing may move. The preview asks, and the leader asks again before each move.</summary>
+/// <summary>Decides which tasks a rebalancing may move. The dry run asks, and the leader asks again before each move.</summary>
 internal static class MoveRules
 {
     private const string Flag = "--with-data moves it";

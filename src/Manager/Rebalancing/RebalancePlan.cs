@@ -66,7 +66,7 @@ internal sealed class RebalancePlan
     private bool IsFull => moves.Count >= MaxMoves;
 
     /// <summary>Reads every service of the scope, and the tasks of those that are uneven. It runs outside of the control loop.</summary>
-    internal static RebalancePreview Plan(ClusterState state, RebalanceScope scope, DateTimeOffset now, IdSource ids)
+    internal static RebalanceDryRun Plan(ClusterState state, RebalanceScope scope, DateTimeOffset now, IdSource ids)
     {
         var plan = new RebalancePlan(state, scope);
         var stays = plan.Admit(now, ids);

@@ -45,13 +45,13 @@ internal sealed class RebalanceTimer
             Unsteady = [.. arrivals.Where(node => node.Value.SteadyAt > now).Select(node => node.Key)],
             Failures = state.Rebalance?.Failures ?? [],
         };
-        var preview = RebalancePlan.Plan(state, scope, now, ids);
+        var dryRun = RebalancePlan.Plan(state, scope, now, ids);
         due.RemoveWhere(time => time <= now);
-        if (preview.Moves.Count > 0)
+        if (dryRun.Moves.Count > 0)
             due.Add(notBefore);
-        else if (preview.Stays.Any(stay => stay.IsTemporary))
+        else if (dryRun.Stays.Any(stay => stay.IsTemporary))
             due.Add(now + RetryDelay);
-        return preview.Moves;
+        return dryRun.Moves;
     }
 
     private static bool TakesTasks(Node? node) => node is { TakesTasks: true }

@@ -45,14 +45,14 @@ internal sealed class ReturnTimer
         Next = returned.Count == 0 ? null : now + Delay + (now - returned.Values.Max(period => period.Until)).Duration();
         if (returned.Count == 0 || state.Rebalance is { IsActive: true })
             return [];
-        var preview = RebalancePlan.Plan(state, new() { Returned = returned, Failures = state.Rebalance?.Failures ?? [] }, now, ids);
-        if (preview.Moves.Count == 0 && !preview.Stays.Any(stay => stay.IsTemporary)
+        var dryRun = RebalancePlan.Plan(state, new() { Returned = returned, Failures = state.Rebalance?.Failures ?? [] }, now, ids);
+        if (dryRun.Moves.Count == 0 && !dryRun.Stays.Any(stay => stay.IsTemporary)
             && returned.Keys.All(id => state.Nodes[id] is { TakesTasks: true, Status.Conditions.Count: 0 }))
         {
             returned.Clear();
             Next = null;
         }
 
-        return preview.Moves;
+        return dryRun.Moves;
     }
 }

@@ -43,7 +43,7 @@ internal static class StandbyPlan
             return VolumeDecision.WaitFor(VolumeWaits.None, wakeAt);
         if (fitting.Except(volume.Standbys).ToList() is [_, ..] lacking)
         {
-            // A node that has yet to retire a replica could delete the new one.
+            // A node that has yet to retire a received copy could delete the new one.
             return lacking.FindAll(node => !volume.FormerCopies.Any(copy => copy.Node == node && copy.KeptAs is null)) is [var shared, ..]
                 ? Add(shared)
                 : VolumeDecision.WaitFor(VolumeWaits.None, wakeAt);
@@ -80,14 +80,14 @@ internal static class StandbyPlan
     /// <summary>A standby that gets copies has checked that the primary descends from them. Any other gets a bound to check.</summary>
     private static OwnedVolume Drop(VolumeGroup group, OwnedVolume volume, NodeId node)
     {
-        var dropped = VolumeEdits.DropStandby(volume, node, FormerCopyKind.Replica);
+        var dropped = VolumeEdits.DropStandby(volume, node, FormerCopyKind.Received);
         var getsCopies = group.State.Nodes.GetValueOrDefault(node) is { Status.State: NodeState.Ready }
             && !volume.Status.Standbys.Any(standby => standby.Node == node && standby.Error is not null);
         return getsCopies ? dropped : dropped with
         {
             FormerCopies =
             [
-                .. dropped.FormerCopies.Select(copy => copy.Node == node && copy.Kind == FormerCopyKind.Replica
+                .. dropped.FormerCopies.Select(copy => copy.Node == node && copy.Kind == FormerCopyKind.Received
                     ? copy with { CoveredSequence = volume.CopyOn(node)?.Sequence ?? 0 }
                     : copy),
             ],

@@ -91,7 +91,7 @@ internal sealed class NodeChoice(VolumeGroup group)
     {
         var zones = volume.Standbys.Append(volume.Primary).Select(id => Zone(State.Nodes.GetValueOrDefault(id))).ToList();
 
-        // A node that has yet to retire a replica could delete the new one, and one with the volume left in place may use it.
+        // A node that has yet to retire a received copy could delete the new one, and one with the volume left in place may use it.
         var ordered = State.Nodes.Values
             .Where(node => node.Id != volume.Primary && !volume.Standbys.Contains(node.Id) && MayKeepCopies(node)
                 && !volume.FormerCopies.Any(copy => copy.Node == node.Id && copy.KeptAs is null))

@@ -90,7 +90,7 @@ internal static class VolumeRecordPlan
         return StateJson.Same(volume, edited, StateJson.OwnedVolume) ? VolumeDecision.WaitFor(VolumeWaits.None, wakeAt) : new([edited]);
     }
 
-    /// <summary>The former primary is gone before it has kept its data, so the replica may be the last copy of that.</summary>
+    /// <summary>The former primary is gone before it has kept its data, so the received copy may be the last copy of that.</summary>
     private static FormerCopy KeepIfUncovered(ClusterState state, FormerCopy copy) =>
         copy.CoveredBy is { } node && state.Nodes.GetValueOrDefault(node) is null or { Status.State: NodeState.Down }
             ? copy with { Kind = FormerCopyKind.Diverged, CoveredBy = null }

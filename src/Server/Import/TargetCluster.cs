@@ -53,9 +53,9 @@ internal sealed class TargetCluster(ImportSession session)
     {
         try
         {
-            var preview = await orch.SendAsync<StackSpec, StackPreview>(
-                HttpMethod.Post, $"/orch/stacks/{ImportPlan.PreviewStack}/preview", ImportPlan.Preview(steps, target), stop);
-            return steps with { Differences = [.. steps.Differences, .. preview.Warnings] };
+            var dryRun = await orch.SendAsync<StackSpec, StackDryRun>(
+                HttpMethod.Post, $"/orch/stacks/{ImportPlan.DryRunStack}/preview", ImportPlan.DryRun(steps, target), stop);
+            return steps with { Differences = [.. steps.Differences, .. dryRun.Warnings] };
         }
         catch (EngineException e) when (e.Problems.Count > 0)
         {

@@ -87,7 +87,7 @@ public sealed record RebalanceFailure
 }
 
 /// <summary>Response of <c>GET /orch/rebalance/preview</c>.</summary>
-public sealed record RebalancePreview
+public sealed record RebalanceDryRun
 {
     /// <summary>Identifies these moves in a <see cref="RebalanceRequest"/>.</summary>
     public string Digest { get => field ?? ""; init; } = "";
@@ -123,6 +123,6 @@ public sealed record RebalanceRequest
     /// <summary>Also moves tasks that have owned volumes, or that must stop before their replacements start.</summary>
     public bool WithData { get; init; }
 
-    /// <summary>That of a preview. The request is refused if it would make other moves. Null: any moves are accepted.</summary>
+    /// <summary>That of a dry run. The request is refused if it would make other moves. Null: any moves are accepted.</summary>
     public string? Digest { get; init; }
 }

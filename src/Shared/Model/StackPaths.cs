@@ -118,7 +118,7 @@ public sealed record PlannedFolder(MountRecord Record)
 }
 
 /// <summary>Response of <c>POST /orch/stacks/{name}/mounts</c>: the files that a client has to send before its deploy.</summary>
-public sealed record MountPreview
+public sealed record MountDryRun
 {
     /// <summary>The users of each are those of the request, with the versions that they have now.</summary>
     public IReadOnlyList<PlannedFolder> Folders { get; init => field = value ?? []; } = [];

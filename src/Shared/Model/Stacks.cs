@@ -82,7 +82,7 @@ public sealed record StackReply
 }
 
 /// <summary>Response of <c>POST /orch/stacks/{name}/preview</c>: what a deploy would do, and the stack before and after it.</summary>
-public sealed record StackPreview
+public sealed record StackDryRun
 {
     public IReadOnlyList<StackChange> Changes { get; init => field = value ?? []; } = [];
     public IReadOnlyList<string> Warnings { get; init => field = value ?? []; } = [];
@@ -98,7 +98,7 @@ public sealed record StackPreview
     public IReadOnlyList<Question>? Questions { get; init; }
 }
 
-/// <summary>The action taken or planned for one object of a stack, as an entry of a stack's response or preview.</summary>
+/// <summary>The action taken or planned for one object of a stack, as an entry of a stack's response or dry run.</summary>
 /// <param name="Kind"><c>network</c>, <c>secret</c>, <c>config</c> or <c>service</c>.</param>
 public sealed record StackChange(string Kind, string Name, string Id, StackAction Action);
 

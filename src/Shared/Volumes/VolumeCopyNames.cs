@@ -13,7 +13,7 @@ public static class VolumeCopyNames
     /// <summary>Its value is the name of the owned volume.</summary>
     public const string KeptLabel = "orch.kept.volume";
 
-    public const string Replica = "replica";
+    public const string Received = "replica";
     public const string BackupBase = "backup-base";
     public const string BackupCache = "backup-cache";
     public const string Verifying = "verifying";
@@ -24,7 +24,9 @@ public static class VolumeCopyNames
 
     /// <summary>Null if the name is not that of an internal copy.</summary>
     public static (string Volume, string Kind)? ParseInternal(string name) =>
-        name.Split('@') is [var volume, var kind] && (kind is Replica or Restoring or Staged || IsForBackups(kind)) ? (volume, kind) : null;
+        name.Split('@') is [var volume, var kind] && (kind is Received or Restoring or Staged || IsForBackups(kind))
+            ? (volume, kind)
+            : null;
 
     /// <summary>The epoch whose data <c>NAME.diverged-EPOCH</c> has. A further number may follow. Null for any other name.</summary>
     public static ulong? ParseDivergedEpoch(string? name) =>

@@ -45,7 +45,7 @@ public sealed class AgeingTests(ITestOutputHelper output)
             await NetworkStacks.DeployAndRemoveAsync(orch, count: 50);
             foreach (var round in third)
             {
-                await Task.WhenAll(ReleaseAsync(orch, folder, round), RunJobsAsync(orch), PreviewAsync(orch, folder, round));
+                await Task.WhenAll(ReleaseAsync(orch, folder, round), RunJobsAsync(orch), DryRunAsync(orch, folder, round));
                 await orch.RunAsync("volume backup shop_data");
                 samples.Add([.. lab.Hosts.Select(host => HostUsage.Read(lab, host))]);
                 output.WriteLine($"round {round}: {string.Join(" | ", samples[^1].AsEnumerable())}");
@@ -124,7 +124,7 @@ public sealed class AgeingTests(ITestOutputHelper output)
             await BuildAndDeployAsync(orch, folder, "site", $"{round}.{deploy}");
     }
 
-    private static async Task PreviewAsync(CommandRunner orch, ScratchFolder folder, int round)
+    private static async Task DryRunAsync(CommandRunner orch, ScratchFolder folder, int round)
     {
         await BuildAndDeployAsync(orch, folder, $"pr{round}", $"{round}");
 

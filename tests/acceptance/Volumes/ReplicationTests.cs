@@ -51,15 +51,15 @@ public sealed class ReplicationTests : IDisposable
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root");
         CopyFixture.Bash(folder, "mkdir disk; mount -t tmpfs -o size=5m tmpfs disk");
         using var copy = new CopyFixture();
-        copy.Replica = Replica.Open(Path.Combine(Disk, "replica"));
+        copy.ReceivedCopy = ReceivedCopy.Open(Path.Combine(Disk, "replica"));
         foreach (var isFirst in new[] { true, false })
         {
-            var (mark, tree) = (copy.Replica.Mark, CopyFixture.Describe(copy.Data));
+            var (mark, tree) = (copy.ReceivedCopy.Mark, CopyFixture.Describe(copy.Data));
             copy.Change($"head -c {(isFirst ? 9 : megabytes)}M /dev/urandom >a");
             var failure = await Assert.ThrowsAsync<ReplicationException>(() => copy.SendAsync(CopyKind.Snapshot));
             Assert.Contains("free some space", failure.Message);
             Assert.InRange(failure.Needs!.Bytes, 4 << 20, 10 << 20); // no less than this disk has, even if the volume is smaller
-            Assert.Equal(mark, copy.Replica.Mark);
+            Assert.Equal(mark, copy.ReceivedCopy.Mark);
             Assert.True(isFirst || tree == CopyFixture.Describe(copy.Copy));
             // A process that another test is starting can keep the deleted redo log open until its exec.
             await Wait.UntilAsync(() => Task.Run(() => Assert.InRange(new DriveInfo(Disk).AvailableFreeSpace, 4 << 20, 5 << 20)));
@@ -75,7 +75,7 @@ public sealed class ReplicationTests : IDisposable
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root");
         CopyFixture.Bash(folder, "mkdir disk; truncate -s 20M image; /sbin/mkfs.ext4 -q -b 4096 image; mount -o loop image disk");
         using var copy = new CopyFixture();
-        copy.Replica = Replica.Open(Path.Combine(Disk, "replica"));
+        copy.ReceivedCopy = ReceivedCopy.Open(Path.Combine(Disk, "replica"));
         copy.Write("a", "the content");
         await copy.SendAsync(CopyKind.Snapshot);
         CopyFixture.Bash(folder, "echo x | dd of=image bs=1 conv=notrunc status=none seek=$(grep -abo 'the content' image | cut -d: -f1)");

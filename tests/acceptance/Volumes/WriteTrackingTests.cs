@@ -37,7 +37,7 @@ public sealed class WriteTrackingTests : IDisposable
         using var memory = new CopyFixture();
         using var writer = new RandomFileWriter(copy.Data, seed);
         using var turn = new SemaphoreSlim(1);
-        Replica[] replicas = [memory.Replica, Replica.Open(Path.Combine(memory.Root, "rare"))];
+        ReceivedCopy[] replicas = [memory.ReceivedCopy, ReceivedCopy.Open(Path.Combine(memory.Root, "rare"))];
         var (way, frozen) = (0, "");
         copy.OnThaw = () => turn.Release();
         copy.OnFreeze = () =>
@@ -49,7 +49,7 @@ public sealed class WriteTrackingTests : IDisposable
         };
         for (var round = 0; round < 5 * writer.Ways.Length; round++)
         {
-            (way, copy.Replica) = (round / 5, replicas[round % 7 == 0 ? 1 : 0]);
+            (way, copy.ReceivedCopy) = (round / 5, replicas[round % 7 == 0 ? 1 : 0]);
             clock.Advance(TimeSpan.FromHours(round % 5 == 4 ? 24 : 0));
             var sending = copy.SendAsync(CopyKind.Snapshot);
             for (var changes = 0; changes < 40 && !sending.IsCompleted; changes++)
@@ -79,7 +79,7 @@ public sealed class WriteTrackingTests : IDisposable
     {
         using var copy = Mount(type);
         using var memory = new CopyFixture();
-        copy.Replica = memory.Replica;
+        copy.ReceivedCopy = memory.ReceivedCopy;
         copy.Change("{ head -c 3M /dev/urandom; echo the content; } >table; sync table");
         await copy.SendAsync(CopyKind.Snapshot);
         copy.Change($"""
@@ -143,7 +143,7 @@ public sealed class WriteTrackingTests : IDisposable
     {
         using var copy = Mount(Ext4);
         using var memory = new CopyFixture();
-        copy.Replica = memory.Replica;
+        copy.ReceivedCopy = memory.ReceivedCopy;
         copy.Change("head -c 12M /dev/urandom >table; sync table; fallocate -l $(($(df -B1 --output=avail . | tail -1) - 2000000)) ../filler");
         copy.OnFreeze = () => copy.Change("head -c 12M /dev/urandom | dd of=table bs=1M conv=notrunc status=none");
         await copy.SendAsync(CopyKind.Snapshot);

@@ -103,7 +103,7 @@ public sealed class PullTests
         TaskTemplate = new() { ContainerSpec = new() { Image = Image } },
     };
 
-    private void StartImageLoop() => Start(new ImageReplicaLoop(leader, node => new NodeDisk(this, node)).RunAsync);
+    private void StartImageLoop() => Start(new ImageCopyLoop(leader, node => new NodeDisk(this, node)).RunAsync);
 
     private void Deploy(ulong replicas)
     {

@@ -39,7 +39,7 @@ internal sealed class SimulatedDisks
         {
             foreach (var node in volume.Nodes.Distinct().Where(node => IsConnected(node, now)))
             {
-                var kept = volume.FormerCopies.Where(copy => copy.Node == node && copy.Kind != FormerCopyKind.Replica);
+                var kept = volume.FormerCopies.Where(copy => copy.Node == node && copy.Kind != FormerCopyKind.Received);
                 reports.Add(new(node, new VolumeReport
                 {
                     Name = volume.Name, Id = volume.Id, Epoch = volume.Epoch,

@@ -65,7 +65,7 @@ public sealed partial class KeyPlanTests
         if (call.Status != 200)
             return $"refused: {ModelJson.Read<ProblemsReply>(call.Bytes).Problems[0].Message}";
         var decision = FileScene.MessageOf(await scene.SendAsync("ci", "POST", "/orch/stacks/shop/preview?plan=1&force=1", spec));
-        return $"{Describe(ModelJson.Read<StackPreview>(call.Bytes).Plan!)} ({Summarize(decision)})";
+        return $"{Describe(ModelJson.Read<StackDryRun>(call.Bytes).Plan!)} ({Summarize(decision)})";
     }
 
     private static ComposeResult Read(KeyCase key, string? value) =>

@@ -29,7 +29,7 @@ internal static partial class PlanText
         _ => $"Unchanged {change.Kind} {change.Name}",
     };
 
-    internal static string PreviewHeading(StackChange change) => change.Action switch
+    internal static string DryRunHeading(StackChange change) => change.Action switch
     {
         StackAction.Created => $"Would create {change.Kind} {change.Name}",
         StackAction.Updated => $"Would update {change.Kind} {change.Name}",

@@ -40,15 +40,15 @@ internal abstract class BrowserFrontEnd<TResponse>(IReadOnlyList<string> accepte
     public abstract Task<TResponse> SubmitAsync(DeployRequest request, CancellationToken stop);
 }
 
-internal sealed class BrowserPreview() : BrowserFrontEnd<StackPreview>([])
+internal sealed class BrowserDryRun() : BrowserFrontEnd<StackDryRun>([])
 {
-    public override async Task<StackPreview> SubmitAsync(DeployRequest request, CancellationToken stop)
+    public override async Task<StackDryRun> SubmitAsync(DeployRequest request, CancellationToken stop)
     {
-        var preview = await request.PreviewAsync([("ask", "1")], stop);
-        return preview with
+        var dryRun = await request.DryRunAsync([("ask", "1")], stop);
+        return dryRun with
         {
-            Warnings = [.. Notices.Warnings, .. preview.Warnings],
-            Plan = preview.Plan! with { Mounts = [.. Notices.Lines, .. preview.Plan.Mounts] },
+            Warnings = [.. Notices.Warnings, .. dryRun.Warnings],
+            Plan = dryRun.Plan! with { Mounts = [.. Notices.Lines, .. dryRun.Plan.Mounts] },
             Questions = request.Questions,
         };
     }

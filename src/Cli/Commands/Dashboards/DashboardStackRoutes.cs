@@ -23,9 +23,9 @@ internal sealed class DashboardStackRoutes(Invocation call)
         routes.Map("POST /own/stacks/{name}/preview", async request =>
         {
             var variables = ReadVariables(request);
-            var preview = await DeployAsync(request, variables, new BrowserPreview());
+            var dryRun = await DeployAsync(request, variables, new BrowserDryRun());
             await request.ReplyAsync(
-                preview with { Warnings = [.. preview.Warnings, .. variables.ListPending().Select(DescribePending)] });
+                dryRun with { Warnings = [.. dryRun.Warnings, .. variables.ListPending().Select(DescribePending)] });
         });
         routes.Map("PUT /own/stacks/{name}", async request =>
             await request.ReplyAsync(await DeployAsync(request, ReadVariables(request), new BrowserDeploy(request.Queries("accept")))));
@@ -88,7 +88,7 @@ internal sealed class DashboardStackRoutes(Invocation call)
         var options = new DeployOptions
         {
             Tags = new("changed"), SendsCredentials = request.Query("auth") == "1", Prune = request.Query("prune") == "1",
-            IsDryRun = browser is BrowserPreview, Detach = true,
+            IsDryRun = browser is BrowserDryRun, Detach = true,
         };
         var stack = StackDeploy.Name(request.Argument("name"));
         if (options.SendsCredentials && call.Client.ActingToken is not null)

@@ -50,7 +50,7 @@ internal static class PastedProject
         return (new(file, stack, new(call.Shell, inputs.Folder) { IsEmpty = true }), new() { Warnings = warnings });
     }
 
-    /// <summary>Reads what the form asks about. The text may be unfinished, so its problems are left to the preview.</summary>
+    /// <summary>Reads what the form asks about. The text may be unfinished, so its problems are left to the dry run.</summary>
     /// <param name="variables">Null while the stack has no name.</param>
     /// <returns>The keys of the services, those with ports first, and the variables that need a value.</returns>
     internal static (List<string> Services, IReadOnlyCollection<string> Unset) Outline(

@@ -42,15 +42,15 @@ internal static class RebalanceCommand
                 throw new CommandException("--format json needs --dry-run, --status or --cancel");
             var named = services.Select(name => ("service", (string?)name));
             var query = EngineClient.Query($"{Route}/preview", [.. named, ("with-data", call.Get(withData) ? "1" : null)]);
-            var preview = await call.Client.GetAsync<RebalancePreview>(query, stop);
-            await (isJson ? WriteJsonAsync(call, preview) : WritePreviewAsync(call, preview));
-            if (preview.Moves.Count == 0 || call.Get(dryRun))
+            var planned = await call.Client.GetAsync<RebalanceDryRun>(query, stop);
+            await (isJson ? WriteJsonAsync(call, planned) : WriteDryRunAsync(call, planned));
+            if (planned.Moves.Count == 0 || call.Get(dryRun))
                 return 0;
-            if (!call.Get(yes) && !await Confirmation.AskAsync(call, $"Move {Humanized.Count(preview.Moves.Count, "task")}?", stop))
+            if (!call.Get(yes) && !await Confirmation.AskAsync(call, $"Move {Humanized.Count(planned.Moves.Count, "task")}?", stop))
                 throw new CommandException("nothing was moved: use --yes to move the tasks without confirmation");
             var request = new RebalanceRequest
             {
-                Services = services, WithData = call.Get(withData), Digest = call.Get(yes) ? null : preview.Digest,
+                Services = services, WithData = call.Get(withData), Digest = call.Get(yes) ? null : planned.Digest,
             };
             var run = await call.Client.SendAsync<RebalanceRequest, RebalanceRun>(HttpMethod.Post, Route, request, stop);
             if (!call.Get(detach))
@@ -60,18 +60,18 @@ internal static class RebalanceCommand
         });
     }
 
-    private static async Task WritePreviewAsync(Invocation call, RebalancePreview preview)
+    private static async Task WriteDryRunAsync(Invocation call, RebalanceDryRun dryRun)
     {
-        await WriteMovesAsync(call, preview.Moves, new("Order", "ORDER", Order), move => move.Reason);
+        await WriteMovesAsync(call, dryRun.Moves, new("Order", "ORDER", Order), move => move.Reason);
         await WriteTableAsync<RebalanceStay>(
-            call, preview.Stays, new("Service", "STAYS", stay => stay.ServiceName), new("Reason", "REASON", stay => stay.Reason));
-        await WriteTableAsync<RebalanceNode>(call, preview.Nodes,
+            call, dryRun.Stays, new("Service", "STAYS", stay => stay.ServiceName), new("Reason", "REASON", stay => stay.Reason));
+        await WriteTableAsync<RebalanceNode>(call, dryRun.Nodes,
             new("Node", "NODE", node => node.Name), new("Before", "TASKS", node => $"{node.Before}"),
             new("After", "AFTERWARDS", node => $"{node.After}"));
-        if (preview.Moves.Count == 0)
+        if (dryRun.Moves.Count == 0)
             await call.Shell.Out.WriteLineAsync("No task needs to move.");
-        else if (preview.IsPartial)
-            await call.Shell.Out.WriteLineAsync($"One run makes at most {preview.Moves.Count} moves. Run the command again afterwards.");
+        else if (dryRun.IsPartial)
+            await call.Shell.Out.WriteLineAsync($"One run makes at most {dryRun.Moves.Count} moves. Run the command again afterwards.");
     }
 
     private static string Order(RebalanceMove move) =>

@@ -14,8 +14,8 @@ internal sealed class StackPathClient(Invocation call, string stack)
 
     internal Task<StackMounts> GetMountsAsync(CancellationToken stop) => call.Client.GetAsync<StackMounts>(MountsPath, stop);
 
-    internal Task<MountPreview> PreviewAsync(StackSpec spec, CancellationToken stop) =>
-        call.Client.SendAsync<StackSpec, MountPreview>(HttpMethod.Post, MountsPath, spec, stop);
+    internal Task<MountDryRun> DryRunAsync(StackSpec spec, CancellationToken stop) =>
+        call.Client.SendAsync<StackSpec, MountDryRun>(HttpMethod.Post, MountsPath, spec, stop);
 
     internal async Task<IReadOnlyList<PathReport>> AskNodesAsync(PathQuery query, CancellationToken stop) =>
         query.Paths.Count + query.Volumes.Count == 0

@@ -169,7 +169,7 @@ internal static class DeployPipeline
 
         public async Task<bool> SubmitAsync(DeployRequest request, CancellationToken stop)
         {
-            foreach (var loss in (await request.PreviewAsync([("ask", "1")], stop)).Plan?.Losses ?? [])
+            foreach (var loss in (await request.DryRunAsync([("ask", "1")], stop)).Plan?.Losses ?? [])
                 await questions.AnswerAsync(Question.For(loss), stop);
             return true;
         }

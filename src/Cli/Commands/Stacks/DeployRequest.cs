@@ -46,11 +46,11 @@ internal sealed class DeployRequest(Invocation call, Project project, StackSpec 
     internal Task<StackReply> SendAsync(Func<string> path, CancellationToken stop) => SendAsync<StackReply>(HttpMethod.Put, path, stop);
 
     /// <summary>The manager checks the stack as for a deploy, and says what would change.</summary>
-    /// <param name="consent">The deploy's parameters. A loss that a person would be asked about refuses no preview.</param>
-    internal async Task<StackPreview> PreviewAsync((string Name, string? Value)[] consent, CancellationToken stop)
+    /// <param name="consent">The deploy's parameters. A loss that a person would be asked about refuses no dry run.</param>
+    internal async Task<StackDryRun> DryRunAsync((string Name, string? Value)[] consent, CancellationToken stop)
     {
         var path = EngineClient.Query($"{StackFiles.PathOf(project.Stack)}/preview", [.. Query, ("plan", "1"), .. consent]);
-        return await SendAsync<StackPreview>(HttpMethod.Post, () => path, stop);
+        return await SendAsync<StackDryRun>(HttpMethod.Post, () => path, stop);
     }
 
     /// <exception cref="EngineException">The manager has refused the stack. Each problem has its location in the file.</exception>

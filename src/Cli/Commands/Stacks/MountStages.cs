@@ -76,10 +76,10 @@ internal sealed class MountStages(Invocation call, Project project, DeployOption
         var mayTravel = file.Paths.Values.Any(path => path is { Place: not null } or { AsksForVolume: true });
         if (!mayTravel)
             return (spec.Paths!, new());
-        var preview = await cluster.PreviewAsync(new() { Services = spec.Services, Paths = spec.Paths }, stop);
+        var dryRun = await cluster.DryRunAsync(new() { Services = spec.Services, Paths = spec.Paths }, stop);
         var sender = new FolderSender(cluster, project.Folder, file, stack, new([.. spec.Services, .. spec.Paths!.Skipped], file.Paths));
-        var (prepared, found) = await sender.PrepareAsync(preview.Folders, spec.DataFrom, stop);
-        new DeployNotices { Problems = preview.Problems }.Add(found).RequireNoProblems();
+        var (prepared, found) = await sender.PrepareAsync(dryRun.Folders, spec.DataFrom, stop);
+        new DeployNotices { Problems = dryRun.Problems }.Add(found).RequireNoProblems();
         sender.OfClones.ForEach(question => questions.Recall(question));
         foreach (var question in sender.Questions)
             await questions.AnswerAsync(question, stop);

@@ -36,15 +36,15 @@ internal sealed class TerminalDeploy(Invocation call, DeployOptions options) : I
     }
 
     public Task<int> SubmitAsync(DeployRequest request, CancellationToken stop) =>
-        options.IsDryRun ? PreviewAsync(request, stop) : DeployAsync(request, stop);
+        options.IsDryRun ? DryRunAsync(request, stop) : DeployAsync(request, stop);
 
-    private async Task<int> PreviewAsync(DeployRequest request, CancellationToken stop)
+    private async Task<int> DryRunAsync(DeployRequest request, CancellationToken stop)
     {
-        var preview = await request.PreviewAsync(Prompt.Query, stop);
-        await call.WarnAsync([.. request.Questions.Select(question => $"The deploy will ask: {question.Text}"), .. preview.Warnings]);
+        var dryRun = await request.DryRunAsync(Prompt.Query, stop);
+        await call.WarnAsync([.. request.Questions.Select(question => $"The deploy will ask: {question.Text}"), .. dryRun.Warnings]);
         if (request.Builds.Count > 0)
             await call.WarnAsync([$"A dry run builds nothing: a deploy may also change the image of {string.Join(", ", request.Builds)}"]);
-        await ShowAsync(new() { Lines = [.. PlanText.Describe(preview.Changes, preview.Plan, PlanText.PreviewHeading)] });
+        await ShowAsync(new() { Lines = [.. PlanText.Describe(dryRun.Changes, dryRun.Plan, PlanText.DryRunHeading)] });
         return 0;
     }
 

@@ -51,7 +51,7 @@ internal static class VolumePromoteCommand
                 $"volume {volume} has no such copy on {request.Node ?? "any node that responds"}: \"orch volume ls --all\" lists them"),
 
             // The record may expect a standby copy on a node that has only kept ones.
-            [{ Role: "orphaned" or "diverged" or "move-source" } only] when !IsInternal(only) || IsReplicaOf(record, only) =>
+            [{ Role: "orphaned" or "diverged" or "move-source" } only] when !IsInternal(only) || IsCopyOf(record, only) =>
                 new() { Node = only.NodeId.Value, Copy = only.Volume.Name },
             [_, _, ..] when lacksStandbyCopy => throw new CommandException(
                 $"node {request.Node} has no standby copy of volume {volume}. Name one of its copies with --from: "
@@ -62,8 +62,8 @@ internal static class VolumePromoteCommand
 
     private static bool IsInternal(VolumeRow row) => VolumeCopyNames.ParseInternal(row.Volume.Name) is not null;
 
-    private static bool IsReplicaOf(VolumeOverview? record, VolumeRow row) =>
-        record is not null && row.Volume.Name == VolumeCopyNames.Internal(record.Volume.Name, VolumeCopyNames.Replica);
+    private static bool IsCopyOf(VolumeOverview? record, VolumeRow row) =>
+        record is not null && row.Volume.Name == VolumeCopyNames.Internal(record.Volume.Name, VolumeCopyNames.Received);
 
     private static VolumePromoteRequest Parse(string? from) => from?.Split(':') switch
     {

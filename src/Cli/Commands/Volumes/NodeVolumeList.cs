@@ -51,7 +51,7 @@ internal sealed class NodeVolumeList(IReadOnlyList<NodeStorage> nodes, IReadOnly
     private static string? FindRole(NodeId node, string name, OwnedVolume? record) => VolumeCopyNames.ParseInternal(name)?.Kind switch
     {
         _ when record is null => null,
-        VolumeCopyNames.Replica => record.Standbys.Contains(node) ? "standby" : record.Move?.Target == node ? "move-target" : null,
+        VolumeCopyNames.Received => record.Standbys.Contains(node) ? "standby" : record.Move?.Target == node ? "move-target" : null,
         var kind when VolumeCopyNames.IsForBackups(kind) && record.Policy.Backup is null => null,
         VolumeCopyNames.Restoring when record.Restore?.Node == node => VolumeCopyNames.Restoring,
         { } kind => record.Primary == node ? kind : null,
@@ -63,7 +63,7 @@ internal sealed class NodeVolumeList(IReadOnlyList<NodeStorage> nodes, IReadOnly
     {
         var record = overview.Volume;
         var labels = new Dictionary<string, string>(StringComparer.Ordinal) { [VolumeCopyNames.KeptLabel] = record.Name };
-        var replica = new Volume { Name = VolumeCopyNames.Internal(record.Name, VolumeCopyNames.Replica) };
+        var replica = new Volume { Name = VolumeCopyNames.Internal(record.Name, VolumeCopyNames.Received) };
         return
         [
             VolumeRow.From(overview),

@@ -30,7 +30,7 @@ internal sealed class DataFromRequest(ClusterAccess access, ApiRequest request)
         Admit(deploy.Name, source);
         deploy = deploy with { Spec = deploy.Spec with { DataFrom = null } };
         var trial = new PlannedRequest(access, request, deploy);
-        var plan = new DataSourcePlan(trial.Before, (trial.DryRun ?? await trial.PreviewAsync()).State, deploy.Name, source);
+        var plan = new DataSourcePlan(trial.Before, (trial.DryRun ?? await trial.DryRunAsync()).State, deploy.Name, source);
         if (!plan.HasSourceStack)
             throw new ApiException(409, $"--data-from {source}: there is no such stack. Nothing was changed");
         var targets = plan.ListTargets();

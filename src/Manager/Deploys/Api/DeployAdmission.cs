@@ -89,7 +89,7 @@ internal sealed class DeployAdmission(ClusterAccess access, ApiRequest request, 
         if (spec.Paths is null)
             return new(null, []);
         var mounts = await ResolveAsync(access, request, spec, state);
-        if (mounts.Preview.Problems is [_, ..] problems)
+        if (mounts.DryRun.Problems is [_, ..] problems)
             throw ClusterAccess.Refused(new(RefusalKind.Invalid, [.. problems.Select(problem => new Problem("", problem))]));
         return new(mounts, [.. mounts.Warnings, .. MountRecordPlan.WarnOfOtherStacks(state, name, mounts, request.Deployer?.Spec)]);
     }

@@ -17,18 +17,18 @@ internal sealed class HistoryApi(ClusterAccess access)
         router.Map("POST", "/orch/services/{id}/rollback", Permission.Deploy, async r =>
             await r.ReplyAsync(await PlanServiceRollback(r, r.Number("to")).ProposeServiceAsync()));
         router.Map("POST", "/orch/services/{id}/rollback/preview", Permission.Deploy, r =>
-            PreviewAsync(r, PlanServiceRollback(r, r.OptionalNumber("to"))));
+            DryRunAsync(r, PlanServiceRollback(r, r.OptionalNumber("to"))));
         router.Map("GET", "/orch/stacks/{name}/history", Permission.ReadStack, r => r.ReplyAsync(History.Describe(ReadStack(r))));
         router.Map("POST", "/orch/stacks/{name}/rollback", Permission.Deploy, RollBackStackAsync);
         router.Map("POST", "/orch/stacks/{name}/rollback/preview", Permission.Deploy, r =>
-            PreviewAsync(r, new(access, r, PlanStackRollback(r).Command)));
+            DryRunAsync(r, new(access, r, PlanStackRollback(r).Command)));
     }
 
     private HistoryPlan History => new(access.State);
 
-    private static async Task PreviewAsync(ApiRequest request, PlannedRequest planned)
+    private static async Task DryRunAsync(ApiRequest request, PlannedRequest planned)
     {
-        await planned.PreviewAsync();
+        await planned.DryRunAsync();
         await request.ReplyAsync(planned.Plan);
     }
 

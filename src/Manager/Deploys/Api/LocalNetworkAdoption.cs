@@ -48,7 +48,7 @@ internal sealed class LocalNetworkAdoption(IHostNetworks host)
     {
         if (adopted.Count == 0)
             return await planned.ProposeStackAsync();
-        await planned.PreviewAsync();
+        await planned.DryRunAsync();
         var removed = new List<NetworkCreateRequest>();
         try
         {

@@ -80,7 +80,7 @@ internal sealed class PlannedRequest
 
     /// <summary>Makes the checks of the change itself, without the question to a person.</summary>
     /// <exception cref="ApiException">The change would be refused.</exception>
-    internal async Task<Applied> PreviewAsync()
+    internal async Task<Applied> DryRunAsync()
     {
         if (DryRun is null)
             throw ClusterAccess.Refused(WithPruneAdvice() ?? refusal!);
@@ -107,7 +107,7 @@ internal sealed class PlannedRequest
             throw ClusterAccess.Refused(conflict);
         if (DryRun is null)
             return; // the proposal gets the refusal, because only Apply knows that this manager's state was not stale
-        await PreviewAsync();
+        await DryRunAsync();
         Require(RefusalKind.Conflict, decision.ListQuestions());
     }
 

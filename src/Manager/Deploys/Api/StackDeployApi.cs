@@ -14,7 +14,7 @@ using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Deploys.Api;
 
-/// <summary><c>PUT /orch/stacks/{name}</c>, and its preview.</summary>
+/// <summary><c>PUT /orch/stacks/{name}</c>, and its dry run.</summary>
 internal sealed class StackDeployApi(ClusterAccess access, IHostNetworks host, PinImage pin)
 {
     /// <summary>The request holds the data of the stack's secrets and configs, each up to a megabyte.</summary>
@@ -23,8 +23,8 @@ internal sealed class StackDeployApi(ClusterAccess access, IHostNetworks host, P
     internal void Map(ClusterRoutes router)
     {
         router.Map("PUT", "/orch/stacks/{name}", Permission.Deploy, DeployAsync);
-        router.Map("POST", "/orch/stacks/{name}/preview", Permission.Deploy, PreviewAsync);
-        router.Map("POST", "/orch/stacks/{name}/mounts", Permission.Deploy, PreviewMountsAsync);
+        router.Map("POST", "/orch/stacks/{name}/preview", Permission.Deploy, DryRunAsync);
+        router.Map("POST", "/orch/stacks/{name}/mounts", Permission.Deploy, DryRunMountsAsync);
     }
 
     private async Task DeployAsync(ApiRequest request)
@@ -90,13 +90,13 @@ internal sealed class StackDeployApi(ClusterAccess access, IHostNetworks host, P
     }
 
     /// <summary>Returns what a deploy of the same body would change, or refuses it with the same message. Nothing is changed.</summary>
-    private async Task PreviewAsync(ApiRequest request)
+    private async Task DryRunAsync(ApiRequest request)
     {
         var spec = await ReadSpecAsync(request);
         var (deploy, planned, warnings) = await new DeployAdmission(access, request, new(host), pin).RunAsync(spec);
-        var dryRun = await planned.PreviewAsync();
+        var dryRun = await planned.DryRunAsync();
         var ofRoutes = RouteWarnings.Find(dryRun.State, deploy.Spec.Services.Select(service => service.Name));
-        await request.ReplyAsync(new StackPreview
+        await request.ReplyAsync(new StackDryRun
         {
             Changes = dryRun.Outcome.Stack?.Changes ?? [], Plan = planned.Plan with { Mounts = planned.Mounts?.Lines ?? [] },
             Warnings = [.. warnings, .. ofRoutes, .. FreezeWarning.List(dryRun.State, deploy.Spec.Services), .. planned.Warnings],
@@ -107,8 +107,8 @@ internal sealed class StackDeployApi(ClusterAccess access, IHostNetworks host, P
         });
     }
 
-    private async Task PreviewMountsAsync(ApiRequest request) =>
-        await request.ReplyAsync((await DeployAdmission.ResolveAsync(access, request, await ReadSpecAsync(request), access.State)).Preview);
+    private async Task DryRunMountsAsync(ApiRequest request) =>
+        await request.ReplyAsync((await DeployAdmission.ResolveAsync(access, request, await ReadSpecAsync(request), access.State)).DryRun);
 
     private async Task<StackSpec> ReadSpecAsync(ApiRequest request)
     {

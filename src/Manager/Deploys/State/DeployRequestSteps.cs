@@ -15,7 +15,7 @@ namespace Orchestrator.Manager.Deploys.State;
 /// <summary>Accepts a client's deploy or rollback of a stack, stores it, and begins its first step.</summary>
 internal static class DeployRequestSteps
 {
-    /// <summary>A dry run applies all steps at once, so previews and the checks of rights judge the deploy's whole effect.</summary>
+    /// <summary>A dry run applies all steps at once, so plans and the checks of rights judge the deploy's whole effect.</summary>
     internal static StackReply? Begin(Draft draft, DeployStack command)
     {
         LifetimeSteps.Renew(draft, command.Name, command.Spec.ExpireAfter);

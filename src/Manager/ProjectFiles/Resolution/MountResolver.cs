@@ -7,7 +7,7 @@ namespace Orchestrator.Manager.ProjectFiles.Resolution;
 
 /// <summary>A deploy's request with the mounts that its services get.</summary>
 /// <param name="Records">The sources whose records have something that no mount shows.</param>
-internal sealed record MountResolution(StackSpec Spec, MountPreview Preview, IReadOnlyList<MountRecord> Records)
+internal sealed record MountResolution(StackSpec Spec, MountDryRun DryRun, IReadOnlyList<MountRecord> Records)
 {
     /// <summary>Each says what a source or a service has become.</summary>
     public required IReadOnlyList<string> Lines { get; init; }

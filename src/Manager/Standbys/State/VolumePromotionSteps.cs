@@ -50,7 +50,7 @@ internal static class VolumePromotionSteps
     }
 
     internal static bool MeansStandby(ClusterState state, OwnedVolume volume, NodeId node) =>
-        HasReplica(volume, node) && !volume.TakesWrites(state);
+        HasCopy(volume, node) && !volume.TakesWrites(state);
 
     /// <summary>A node stands for its standby copy if the primary is lost, else for its kept copies, else for its plain volume.</summary>
     private static List<Source> FindSources(ClusterState state, OwnedVolume volume, PromoteVolume command)
@@ -65,13 +65,13 @@ internal static class VolumePromotionSteps
 
         return command.Copy is not null || MeansStandby(state, volume, node) ? [new(node, command.Copy)]
             : kept.FindAll(source => source.Node == node) is [_, ..] own ? own
-            : [new(node, HasReplica(volume, node) ? null : volume.Name)];
+            : [new(node, HasCopy(volume, node) ? null : volume.Name)];
     }
 
-    private static bool HasReplica(OwnedVolume volume, NodeId node) =>
+    private static bool HasCopy(OwnedVolume volume, NodeId node) =>
         volume.Standbys.Contains(node) || (node == volume.Primary && IsStuck(volume));
 
-    /// <summary>The standby has refused to take over by itself, and still has its replica.</summary>
+    /// <summary>The standby has refused to take over by itself, and still has its received copy.</summary>
     private static bool IsStuck(OwnedVolume volume) => volume is { IsActive: false, HasLostData: false, Status.Error: not null }
         && volume.Origin is { Kind: VolumeOriginKind.Failover, IsRequested: false };
 

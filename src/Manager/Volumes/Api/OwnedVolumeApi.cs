@@ -34,7 +34,7 @@ internal sealed class OwnedVolumeApi(ClusterAccess access)
             r => ChangeAsync(r, new VerifyVolume(r.Argument("name")) { At = access.Now }));
         router.Map("POST", "/orch/volumes/{name}/promote", Permission.Admin, PromoteAsync);
         router.Map("POST", "/orch/volumes/{name}/restore", Permission.Deploy, async r => await ChangeAsync(r, await ReadRestoreAsync(r)));
-        router.Map("POST", "/orch/volumes/{name}/restore/preview", Permission.Deploy, PreviewRestoreAsync);
+        router.Map("POST", "/orch/volumes/{name}/restore/preview", Permission.Deploy, DryRunRestoreAsync);
     }
 
     internal static VolumeOverview Describe(ClusterState state, OwnedVolume volume, DateTimeOffset now) => new()
@@ -123,7 +123,7 @@ internal sealed class OwnedVolumeApi(ClusterAccess access)
     }
 
     /// <summary>Refuses what the restore itself would refuse, and changes nothing.</summary>
-    private async Task PreviewRestoreAsync(ApiRequest request)
+    private async Task DryRunRestoreAsync(ApiRequest request)
     {
         var (restore, state) = (await ReadRestoreAsync(request), access.State);
         if (request.Deployer is { } deployer)
@@ -169,7 +169,7 @@ internal sealed class OwnedVolumeApi(ClusterAccess access)
     private async Task PromoteAsync(ApiRequest request)
     {
         var (wanted, name) = (await request.StrictBodyAsync<VolumePromoteRequest>(), request.Argument("name"));
-        var isStandby = wanted.Copy == VolumeCopyNames.Internal(name, VolumeCopyNames.Replica);
+        var isStandby = wanted.Copy == VolumeCopyNames.Internal(name, VolumeCopyNames.Received);
         var copy = wanted.Copy is { Length: > 0 } given && !isStandby ? given : null;
         Require([.. CheckName("name", name), .. copy is null ? [] : CheckName("Copy", copy)]);
         var node = FindNode(wanted.Node);

@@ -61,7 +61,7 @@ internal static class EpochAdoption
             LeaseRevokedAt = null,
             Standbys = [.. known.Standbys.Distinct().Where(node => node != known.Primary && state.Nodes.ContainsKey(node))],
             FormerCopies =
-                [.. left.FormerCopies.Where(c => c.Kind != FormerCopyKind.Replica && !(c.Node == known.Primary && left.IsLeftInPlace(c)))],
+                [.. left.FormerCopies.Where(c => c.Kind != FormerCopyKind.Received && !(c.Node == known.Primary && left.IsLeftInPlace(c)))],
             Status =
                 new() { ActiveEpoch = stored.Status.ActiveEpoch, Backup = stored.Status.Backup, Verification = stored.Status.Verification },
         };

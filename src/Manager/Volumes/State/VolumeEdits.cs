@@ -23,8 +23,9 @@ internal static class VolumeEdits
     internal static OwnedVolume BeginMove(OwnedVolume volume, VolumeMove move)
     {
         Invariant.Assert(move.Target != volume.Primary && !move.IsFinal, "a move begins with a copy ahead to another node");
-        var without = volume.Move?.Target == move.Target ? volume : EndMove(volume, FormerCopyKind.Replica);
-        return KeepReplica(without, move.Target) with { Move = move with { Number = volume.LastMove + 1 }, LastMove = volume.LastMove + 1 };
+        var without = volume.Move?.Target == move.Target ? volume : EndMove(volume, FormerCopyKind.Received);
+        var number = volume.LastMove + 1;
+        return KeepReceived(without, move.Target) with { Move = move with { Number = number }, LastMove = number };
     }
 
     /// <summary>Returns to the copy ahead. The primary lets containers mount the volume again.</summary>
@@ -38,7 +39,7 @@ internal static class VolumeEdits
     /// Ends a move without a new epoch. While the primary is down, even a part of a copy may be all that is left of it.
     /// </summary>
     internal static OwnedVolume EndMove(ClusterState state, OwnedVolume volume) =>
-        EndMove(volume, volume.HasLivePrimary(state) ? FormerCopyKind.Replica : FormerCopyKind.Diverged);
+        EndMove(volume, volume.HasLivePrimary(state) ? FormerCopyKind.Received : FormerCopyKind.Diverged);
 
     /// <summary>Requests an epoch with an empty volume.</summary>
     internal static OwnedVolume Abandon(ClusterState state, OwnedVolume volume) =>
@@ -82,7 +83,7 @@ internal static class VolumeEdits
         if (origin.Kind is not (VolumeOriginKind.Existing or VolumeOriginKind.Rejoin)
             && ApplyChanges.VolumeIncidents.IsKnownToManagers(state))
             next = WithLastTaskStart(state, next, volume.FormerCopies);
-        next = WithoutStandby(continues ? KeepReplica(next, primary) : next, primary);
+        next = WithoutStandby(continues ? KeepReceived(next, primary) : next, primary);
         var namesFormer = origin is { Kind: VolumeOriginKind.Failover, Copy: null } && primary != volume.Primary
             && ApplyChanges.FailoverOutcomes.IsKnownToManagers(state);
         return next with
@@ -123,10 +124,10 @@ internal static class VolumeEdits
     /// </summary>
     private static OwnedVolume EndHistory(ClusterState state, OwnedVolume volume) => volume.HasLivePrimary(state)
         ? volume.Standbys.Aggregate(
-            volume, (edited, node) => Retire(WithoutStandby(edited, node), node, FormerCopyKind.Replica, volume.Primary))
+            volume, (edited, node) => Retire(WithoutStandby(edited, node), node, FormerCopyKind.Received, volume.Primary))
         : volume.Standbys.Aggregate(
             KeepSources(volume),
-            (edited, node) => DropStandby(edited, node, volume.CopyOn(node) is null ? FormerCopyKind.Replica : FormerCopyKind.Diverged));
+            (edited, node) => DropStandby(edited, node, volume.CopyOn(node) is null ? FormerCopyKind.Received : FormerCopyKind.Diverged));
 
     /// <summary>
     /// A standby that could not be promoted, or the source of the last move, may have writes that the promoted copy lacks.
@@ -154,9 +155,9 @@ internal static class VolumeEdits
             ? volume
             : volume with { FormerCopies = [.. volume.FormerCopies, copy] };
 
-    /// <summary>The node's replica is in use again, so an order to delete it is void.</summary>
-    private static OwnedVolume KeepReplica(OwnedVolume volume, NodeId node) =>
-        volume with { FormerCopies = [.. volume.FormerCopies.Where(copy => copy.Node != node || copy.Kind != FormerCopyKind.Replica)] };
+    /// <summary>The node's received copy is in use again, so an order to delete it is void.</summary>
+    private static OwnedVolume KeepReceived(OwnedVolume volume, NodeId node) =>
+        volume with { FormerCopies = [.. volume.FormerCopies.Where(copy => copy.Node != node || copy.Kind != FormerCopyKind.Received)] };
 
     private static OwnedVolume WithoutStandby(OwnedVolume volume, NodeId node) => volume with
     {

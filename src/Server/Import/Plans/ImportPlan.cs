@@ -9,8 +9,8 @@ namespace Orchestrator.Server.Import.Plans;
 /// <summary>Decides what an import creates and copies, what then behaves differently, and whether it can be done.</summary>
 internal static class ImportPlan
 {
-    /// <summary>The stack of <see cref="Preview"/>.</summary>
-    internal const string PreviewStack = "orch-import";
+    /// <summary>The stack of <see cref="DryRun"/>.</summary>
+    internal const string DryRunStack = "orch-import";
 
     /// <param name="given">Nodes by host, from <c>--map</c>.</param>
     /// <param name="machine">The architecture of the helper's program.</param>
@@ -50,25 +50,25 @@ internal static class ImportPlan
     /// All new objects as one stack, so that the manager checks them against each other and against the cluster. The images have a digest,
     /// so that it asks no registry, and data that is not checked is a placeholder.
     /// </summary>
-    internal static StackSpec Preview(ImportSteps steps, TargetSnapshot target) => new()
+    internal static StackSpec DryRun(ImportSteps steps, TargetSnapshot target) => new()
     {
-        Networks = [.. steps.Networks.Select(n => n with { Labels = StackConversion.Labelled(n.Labels, PreviewStack) })],
+        Networks = [.. steps.Networks.Select(n => n with { Labels = StackConversion.Labelled(n.Labels, DryRunStack) })],
         Secrets = [.. steps.Secrets.Select(s => new SecretSpec
         {
-            Name = s.Name, Labels = StackConversion.Labelled(s.Labels, PreviewStack), Data = [0],
+            Name = s.Name, Labels = StackConversion.Labelled(s.Labels, DryRunStack), Data = [0],
         })],
         Configs = [.. steps.Configs.Select(c => c with
         {
-            Labels = StackConversion.Labelled(c.Labels, PreviewStack), Data = c.Templating is null ? [0] : c.Data,
+            Labels = StackConversion.Labelled(c.Labels, DryRunStack), Data = c.Templating is null ? [0] : c.Data,
         })],
         Services = [.. steps.Services.Select(s => s.Spec)
             .Where(s => !target.Services.Contains(s.Name) && s.TaskTemplate.ContainerSpec is not null)
             .Select(spec => spec with
             {
-                Labels = StackConversion.Labelled(spec.Labels, PreviewStack),
+                Labels = StackConversion.Labelled(spec.Labels, DryRunStack),
                 TaskTemplate = spec.TaskTemplate with
                 {
-                    ContainerSpec = spec.TaskTemplate.ContainerSpec! with { Image = $"{PreviewStack}@sha256:{new string('0', 64)}" },
+                    ContainerSpec = spec.TaskTemplate.ContainerSpec! with { Image = $"{DryRunStack}@sha256:{new string('0', 64)}" },
                 },
             })],
     };

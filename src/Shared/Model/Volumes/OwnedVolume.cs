@@ -127,7 +127,7 @@ public enum VolumeOriginKind
     /// <summary>The node's volume of this name as it is, or a new one.</summary>
     [JsonStringEnumMemberName("existing")] Existing,
 
-    /// <summary>The node's replica, which must be the final copy of the epoch before.</summary>
+    /// <summary>The node's received copy, which must be the final copy of the epoch before.</summary>
     [JsonStringEnumMemberName("move")] Move,
 
     /// <summary>The node's standby copy, or <see cref="VolumeOrigin.Copy"/>. Later writes of the former primary are missing.</summary>
@@ -249,7 +249,7 @@ public enum FormerCopyKind
     [JsonStringEnumMemberName("diverged")] Diverged,
 
     /// <summary>A standby copy or the target of a cancelled move. It is deleted if another copy has all its writes.</summary>
-    [JsonStringEnumMemberName("replica")] Replica,
+    [JsonStringEnumMemberName("replica")] Received,
 }
 
 /// <summary>A copy of a volume that is no longer in use.</summary>
@@ -266,13 +266,14 @@ public sealed record FormerCopy
     public string? KeptAs { get; init; }
 
     /// <summary>
-    /// For a replica of data that was replaced: the former primary. The replica is deleted only when that node has kept its own copy.
+    /// For a received copy of data that was replaced: the former primary. The received copy is deleted only when that node has kept its own
+    /// copy.
     /// </summary>
     public NodeId? CoveredBy { get; init; }
 
     /// <summary>
-    /// For the replica of a standby that was out of reach: the last copy that the primary descends from. A later one is kept, because the
-    /// primary's disk may have gone back in time.
+    /// For the received copy of a standby that was out of reach: the last copy that the primary descends from. A later one is kept, because
+    /// the primary's disk may have gone back in time.
     /// </summary>
     public ulong? CoveredSequence { get; init; }
 

@@ -48,8 +48,8 @@ public sealed record VolumeStatus
     /// <summary>The test restores. Its time is that of the last one that succeeded, and its snapshot the one that was restored.</summary>
     public BackupStatus? Verification { get; init; }
 
-    /// <summary>The last time that a replica differed from what its node had received.</summary>
-    public ReplicaRepair? Repair { get; init; }
+    /// <summary>The last time that a received copy differed from what its node had received.</summary>
+    public CopyRepair? Repair { get; init; }
 
     /// <summary>The primary's data has gone back in time, and a standby has a newer copy. The volume is not active then.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool WentBack { get; init; }
@@ -78,8 +78,8 @@ public sealed record MoveProgress
     public bool IsBlocked { get; init; }
 }
 
-/// <summary>A replica that was found damaged, and was sent again.</summary>
-public sealed record ReplicaRepair
+/// <summary>A received copy that was found damaged, and was sent again.</summary>
+public sealed record CopyRepair
 {
     public required NodeId Node { get; init; }
     public required DateTimeOffset At { get; init; }

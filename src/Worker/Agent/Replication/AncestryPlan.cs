@@ -6,21 +6,21 @@ using Orchestrator.Worker.Volumes.Replication;
 
 namespace Orchestrator.Worker.Agent.Replication;
 
-/// <summary>Decides whether a primary's data descends from a replica, and keeps the lists that prove it.</summary>
+/// <summary>Decides whether a primary's data descends from a received copy, and keeps the lists that prove it.</summary>
 internal static class AncestryPlan
 {
-    /// <summary>Bounds the lists. A replica whose entry was dropped is kept as a volume.</summary>
+    /// <summary>Bounds the lists. A received copy whose entry was dropped is kept as a volume.</summary>
     private const int MaxEntries = 32;
 
-    /// <summary>Whether the primary's data has all writes of the node's replica, so that its copy may replace that.</summary>
-    internal static bool Supersedes(VolumePeerRequest request, NodeId node, CopyMark replica)
+    /// <summary>Whether the primary's data has all writes of the node's received copy, so that its copy may replace that.</summary>
+    internal static bool Supersedes(VolumePeerRequest request, NodeId node, CopyMark received)
     {
-        if (replica.VolumeId != request.Id)
+        if (received.VolumeId != request.Id)
             return false;
-        if (replica.Epoch == request.Epoch)
-            return request.LastSent is { } sent && Covers(sent, replica);
-        var bounds = request.Ancestors.Where(ancestor => ancestor.Epoch == replica.Epoch && (ancestor.Node ?? node) == node).ToList();
-        return bounds.Exists(bound => bound.Node is null) && bounds.TrueForAll(bound => Covers(bound, replica));
+        if (received.Epoch == request.Epoch)
+            return request.LastSent is { } sent && Covers(sent, received);
+        var bounds = request.Ancestors.Where(ancestor => ancestor.Epoch == received.Epoch && (ancestor.Node ?? node) == node).ToList();
+        return bounds.Exists(bound => bound.Node is null) && bounds.TrueForAll(bound => Covers(bound, received));
     }
 
     /// <summary>The standbys' copies with writes that the primary's data lacks. While there is one, the data takes no writes.</summary>
@@ -37,21 +37,21 @@ internal static class AncestryPlan
         && copy.Sequence > (state.MaxUnrecordedSequence ?? state.MaxSequence)
         && !owner.Sent.Any(sent => sent.Node == copy.Node && sent.Sequence >= copy.Sequence);
 
-    /// <summary>The replica, if it is a later instant than the primary has sent, and the primary would give way to it.</summary>
-    internal static StandbyStatus? FindRefusing(VolumePeerRequest request, NodeId node, CopyMark? replica) =>
-        request is { GivesWay: true, LastSent: { } sent } && replica is { Kind: CopyKind.Snapshot }
-        && (replica.VolumeId, replica.Epoch) == (request.Id, request.Epoch) && replica.Sequence > sent.Sequence
-            ? new() { Node = node, Epoch = replica.Epoch, Sequence = replica.Sequence, SnapshotTime = replica.SnapshotTime }
+    /// <summary>The received copy, if it is a later instant than the primary has sent, and the primary would give way to it.</summary>
+    internal static StandbyStatus? FindRefusing(VolumePeerRequest request, NodeId node, CopyMark? received) =>
+        request is { GivesWay: true, LastSent: { } sent } && received is { Kind: CopyKind.Snapshot }
+        && (received.VolumeId, received.Epoch) == (request.Id, request.Epoch) && received.Sequence > sent.Sequence
+            ? new() { Node = node, Epoch = received.Epoch, Sequence = received.Sequence, SnapshotTime = received.SnapshotTime }
             : null;
 
-    /// <summary>The ancestors of an epoch that begins with this replica.</summary>
+    /// <summary>The ancestors of an epoch that begins with this received copy.</summary>
     /// <param name="known">Those that the last primary has sent. They may be of an epoch of which no copy has arrived.</param>
-    internal static IReadOnlyList<VolumeAncestor> AncestorsAfter(IReadOnlyList<VolumeAncestor> known, CopyMark replica)
+    internal static IReadOnlyList<VolumeAncestor> AncestorsAfter(IReadOnlyList<VolumeAncestor> known, CopyMark received)
     {
         List<VolumeAncestor> all =
         [
-            .. known.Where(ancestor => ancestor.Epoch < replica.Epoch), new(replica.Epoch, replica.Sequence, replica.SnapshotTime),
-            .. known.Where(bound => bound.Node is not null && bound.Epoch == replica.Epoch && bound.Sequence < replica.Sequence),
+            .. known.Where(ancestor => ancestor.Epoch < received.Epoch), new(received.Epoch, received.Sequence, received.SnapshotTime),
+            .. known.Where(bound => bound.Node is not null && bound.Epoch == received.Epoch && bound.Sequence < received.Sequence),
         ];
         return [.. all.TakeLast(MaxEntries)];
     }
@@ -83,6 +83,6 @@ internal static class AncestryPlan
     }
 
     /// <summary>Two histories can reach the same number, but not at the same time. A copy ahead is recorded before it has a time.</summary>
-    private static bool Covers(VolumeAncestor bound, CopyMark replica) =>
-        replica.Sequence <= bound.Sequence && (replica.SnapshotTime <= bound.SnapshotTime || replica.Kind == CopyKind.PreCopy);
+    private static bool Covers(VolumeAncestor bound, CopyMark received) =>
+        received.Sequence <= bound.Sequence && (received.SnapshotTime <= bound.SnapshotTime || received.Kind == CopyKind.PreCopy);
 }

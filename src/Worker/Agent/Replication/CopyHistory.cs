@@ -7,7 +7,7 @@ namespace Orchestrator.Worker.Agent.Replication;
 
 /// <summary>
 /// Numbers the copies of an epoch, and stores beside the data which one each node was sent last. A disk that goes back in time takes that
-/// record with it, so a replica with a later copy can tell. Thread-safe.
+/// record with it, so a received copy with a later copy can tell. Thread-safe.
 /// </summary>
 internal sealed class CopyHistory(VolumeContext volume, VolumeOwner first)
 {
@@ -50,7 +50,7 @@ internal sealed class CopyHistory(VolumeContext volume, VolumeOwner first)
         }
     }
 
-    /// <summary>The node has no replica that the data does not descend from.</summary>
+    /// <summary>The node has no received copy that the data does not descend from.</summary>
     internal void Accept(NodeId node)
     {
         lock (guard)

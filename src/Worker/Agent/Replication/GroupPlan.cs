@@ -45,7 +45,7 @@ internal static class GroupPlan
         : [.. group.Where(v => kind == CopyKind.Final ? v.Move?.Target == node : v.Standbys.Contains(node)).Select(v => v.Name)];
 
     /// <summary>The step that keeps a standby copy from being promoted; null: it has the instant of its group.</summary>
-    /// <param name="copies">Of the volumes that fail over together. Null for one whose replica has not been read yet.</param>
+    /// <param name="copies">Of the volumes that fail over together. Null for one whose received copy has not been read yet.</param>
     internal static VolumeStep? HoldPromotion(OwnedVolume record, IReadOnlyList<FailoverCopy?> copies)
     {
         if (record.Origin.IsRequested)

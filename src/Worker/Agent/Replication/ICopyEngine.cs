@@ -12,17 +12,17 @@ internal interface ICopyEngine
 
     Task<bool> IsUnchangedAsync(ActiveVolume volume, CopyResult since, CancellationToken stop);
 
-    Task ReceiveAsync(Replica replica, Stream stream, Func<CopyMark, bool> admits, Func<Task>? commit, CancellationToken stop);
+    Task ReceiveAsync(ReceivedCopy received, Stream stream, Func<CopyMark, bool> admits, Func<Task>? commit, CancellationToken stop);
 
-    Task CommitAsync(IReadOnlyList<Replica> replicas);
+    Task CommitAsync(IReadOnlyList<ReceivedCopy> replicas);
 
-    Task<bool> ScrubAsync(Replica replica, long bytesPerSecond, Func<bool> isAwaited, CancellationToken stop);
+    Task<bool> ScrubAsync(ReceivedCopy received, long bytesPerSecond, Func<bool> isAwaited, CancellationToken stop);
 
-    Task<string?> FindDamageAsync(Replica replica, CancellationToken stop);
+    Task<string?> FindDamageAsync(ReceivedCopy received, CancellationToken stop);
 
-    string? FindFingerprint(Replica replica);
+    string? FindFingerprint(ReceivedCopy received);
 
-    bool WasRead(Replica replica);
+    bool WasRead(ReceivedCopy received);
 
     IAsyncEnumerable<IReadOnlyList<FilePart>> ListPartsAsync(string tree, CancellationToken stop);
 
@@ -33,7 +33,7 @@ internal interface ICopyEngine
     Task<long> MeasureAsync(VolumeContext volume, CancellationToken stop);
 }
 
-/// <summary>Leaves the work to <see cref="VolumeSender"/> and <see cref="Replica"/>.</summary>
+/// <summary>Leaves the work to <see cref="VolumeSender"/> and <see cref="ReceivedCopy"/>.</summary>
 internal sealed class CopyEngine(TimeProvider time) : ICopyEngine
 {
     public Task<CopyResult> SendAsync(
@@ -43,19 +43,20 @@ internal sealed class CopyEngine(TimeProvider time) : ICopyEngine
     public Task<bool> IsUnchangedAsync(ActiveVolume volume, CopyResult since, CancellationToken stop) =>
         volume.Sender.IsUnchangedAsync(since, stop);
 
-    public Task ReceiveAsync(Replica replica, Stream stream, Func<CopyMark, bool> admits, Func<Task>? commit, CancellationToken stop) =>
-        replica.ReceiveAsync(stream, admits, commit, stop);
+    public Task ReceiveAsync(
+        ReceivedCopy received, Stream stream, Func<CopyMark, bool> admits, Func<Task>? commit, CancellationToken stop) =>
+        received.ReceiveAsync(stream, admits, commit, stop);
 
-    public Task CommitAsync(IReadOnlyList<Replica> replicas) => Replica.CommitAsync(replicas);
+    public Task CommitAsync(IReadOnlyList<ReceivedCopy> replicas) => ReceivedCopy.CommitAsync(replicas);
 
-    public Task<bool> ScrubAsync(Replica replica, long bytesPerSecond, Func<bool> isAwaited, CancellationToken stop) =>
-        replica.ScrubAsync(bytesPerSecond, isAwaited, time, stop);
+    public Task<bool> ScrubAsync(ReceivedCopy received, long bytesPerSecond, Func<bool> isAwaited, CancellationToken stop) =>
+        received.ScrubAsync(bytesPerSecond, isAwaited, time, stop);
 
-    public Task<string?> FindDamageAsync(Replica replica, CancellationToken stop) => replica.FindDamageAsync(stop);
+    public Task<string?> FindDamageAsync(ReceivedCopy received, CancellationToken stop) => received.FindDamageAsync(stop);
 
-    public string? FindFingerprint(Replica replica) => TreeFingerprint.Find(replica);
+    public string? FindFingerprint(ReceivedCopy received) => TreeFingerprint.Find(received);
 
-    public bool WasRead(Replica replica) => replica.WasRead;
+    public bool WasRead(ReceivedCopy received) => received.WasRead;
 
     public IAsyncEnumerable<IReadOnlyList<FilePart>> ListPartsAsync(string tree, CancellationToken stop) => FileParts.ListAsync(tree, stop);
 

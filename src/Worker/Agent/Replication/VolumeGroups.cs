@@ -103,7 +103,7 @@ internal sealed class VolumeGroups(TimeProvider time)
             return facts;
         var promoted = new[] { facts.Local?.Volume.Owner, facts.Staged?.Owner }.FirstOrDefault(owner => owner?.IsOf(record) == true);
         var own = new FailoverCopy(
-            record.Name, record.Epoch, promoted?.DataFrom ?? facts.Replica?.SnapshotTime, facts.State.HasGroupSnapshot);
+            record.Name, record.Epoch, promoted?.DataFrom ?? facts.ReceivedCopy?.SnapshotTime, facts.State.HasGroupSnapshot);
         lock (guard)
         {
             var isNew = promotions.GetValueOrDefault(record.Name)?.Copy != own;

@@ -10,7 +10,7 @@ namespace Orchestrator.Worker.Agent.Standbys;
 /// <param name="Epoch">The epoch of the copy's data.</param>
 internal sealed record RedundantCopy(string Copy, ulong Epoch, NodeId Holder)
 {
-    /// <summary>Null unless it is a replica with a complete copy.</summary>
+    /// <summary>Null unless it is a received copy with a complete copy.</summary>
     public CopyMark? Mark { get; init; }
 
     /// <summary>The holder's kept copy that has the writes. Null: its active data has them.</summary>

@@ -77,8 +77,8 @@ internal sealed class CopyVerifier(VolumeContext volume)
 
     private (Verification Verification, bool IsNew) FindOrAdd(VolumeRole role, RedundantCopy copy)
     {
-        var isReplica = copy.Copy == VolumeCopyNames.Internal(volume.Name, VolumeCopyNames.Replica);
-        var tree = isReplica ? volume.Folder.Replica.Folder.Data : services.Store.MountpointOf(copy.Copy);
+        var isReceived = copy.Copy == VolumeCopyNames.Internal(volume.Name, VolumeCopyNames.Received);
+        var tree = isReceived ? volume.Folder.ReceivedCopy.Folder.Data : services.Store.MountpointOf(copy.Copy);
         lock (guard)
         {
             known.RemoveAll(one => !one.Role.HasEpochOf(role) || one.Result?.Until < services.BootTime());

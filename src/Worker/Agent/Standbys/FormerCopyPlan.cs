@@ -17,67 +17,67 @@ internal static class FormerCopyPlan
     /// <summary>The time between two looks at an expired source that a container uses.</summary>
     private static readonly TimeSpan DeletionInterval = TimeSpan.FromMinutes(10);
 
-    /// <summary>While a replica waits, no operator can promote it, and its node cannot become a standby again.</summary>
-    private static readonly TimeSpan MaxReplicaWait = TimeSpan.FromMinutes(2);
+    /// <summary>While a received copy waits, no operator can promote it, and its node cannot become a standby again.</summary>
+    private static readonly TimeSpan MaxCopyWait = TimeSpan.FromMinutes(2);
 
-    /// <summary>The step for the replica of a node that is neither a standby nor a move's target.</summary>
-    internal static VolumeStep DecideReplica(VolumeFacts facts)
+    /// <summary>The step for the received copy of a node that is neither a standby nor a move's target.</summary>
+    internal static VolumeStep DecideReceived(VolumeFacts facts)
     {
-        if (facts is { ReplicaHasFiles: true, Role.OrderToKeep: not null })
-            return new(VolumeStepKind.KeepReplica);
-        if (facts is { Replica: null, ReplicaHasFiles: false })
-            return new(VolumeStepKind.DeleteEmptyReplica);
-        if (facts.Role is not { } role || FindOrderToDelete(role, facts.Replica) is not { } order)
-            return new(VolumeStepKind.KeepReplica);
+        if (facts is { CopyHasFiles: true, Role.OrderToKeep: not null })
+            return new(VolumeStepKind.KeepReceived);
+        if (facts is { ReceivedCopy: null, CopyHasFiles: false })
+            return new(VolumeStepKind.DeleteEmptyCopy);
+        if (facts.Role is not { } role || FindOrderToDelete(role, facts.ReceivedCopy) is not { } order)
+            return new(VolumeStepKind.KeepReceived);
 
         var record = role.Record;
-        var name = VolumeCopyNames.Internal(facts.Name, VolumeCopyNames.Replica);
-        var replica = new RedundantCopy(name, facts.Replica?.Epoch ?? order.Epoch, record.Primary) { Mark = facts.Replica };
-        if (order.CoveredBy is { } former && order.Epoch == replica.Epoch)
+        var name = VolumeCopyNames.Internal(facts.Name, VolumeCopyNames.Received);
+        var received = new RedundantCopy(name, facts.ReceivedCopy?.Epoch ?? order.Epoch, record.Primary) { Mark = facts.ReceivedCopy };
+        if (order.CoveredBy is { } former && order.Epoch == received.Epoch)
         {
-            var covering = (former, replica.Epoch, FormerCopyKind.Diverged);
+            var covering = (former, received.Epoch, FormerCopyKind.Diverged);
             return record.FormerCopies.FirstOrDefault(copy => (copy.Node, copy.Epoch, copy.Kind) == covering) switch
             {
-                null => new(VolumeStepKind.KeepReplica),
+                null => new(VolumeStepKind.KeepReceived),
                 { KeptAs: null } => new(VolumeStepKind.Wait),
-                { KeptAs: var kept } => DeleteReplica(facts, replica with { Holder = former, KeptAs = kept }),
+                { KeptAs: var kept } => DeleteReceived(facts, received with { Holder = former, KeptAs = kept }),
             };
         }
 
-        var isBeforeMove = replica.Epoch == record.Epoch - 1 && record.Origin.Kind == VolumeOriginKind.Move;
-        var isCovered = replica.Epoch == record.Epoch || isBeforeMove;
+        var isBeforeMove = received.Epoch == record.Epoch - 1 && record.Origin.Kind == VolumeOriginKind.Move;
+        var isCovered = received.Epoch == record.Epoch || isBeforeMove;
         return isCovered && record is { Reset: null, Loss: null, IsActive: true }
-            ? DeleteReplica(facts, replica)
-            : new(VolumeStepKind.KeepReplica);
+            ? DeleteReceived(facts, received)
+            : new(VolumeStepKind.KeepReceived);
     }
 
-    internal static bool MustKeepReplica(UnconfirmedCopy failed) => failed.IsFinal || failed.Duration >= MaxReplicaWait;
+    internal static bool MustKeepReceived(UnconfirmedCopy failed) => failed.IsFinal || failed.Duration >= MaxCopyWait;
 
     /// <summary>
-    /// The replica, if the primary has to confirm it before a copy overwrites it: that node has taken over with data that it has not read,
-    /// and would send its damage as writes.
+    /// The received copy, if the primary has to confirm it before a copy overwrites it: that node has taken over with data that it has not
+    /// read, and would send its damage as writes.
     /// </summary>
-    internal static RedundantCopy? FindOverwritten(VolumeRole role, VolumePeerRequest request, CopyMark replica)
+    internal static RedundantCopy? FindOverwritten(VolumeRole role, VolumePeerRequest request, CopyMark received)
     {
         var isUnread = role.Record.Origin.Kind == VolumeOriginKind.Failover && !request.WasRead;
-        var name = VolumeCopyNames.Internal(role.Record.Name, VolumeCopyNames.Replica);
-        return isUnread && replica.Epoch < request.Epoch ? new(name, replica.Epoch, role.Record.Primary) { Mark = replica } : null;
+        var name = VolumeCopyNames.Internal(role.Record.Name, VolumeCopyNames.Received);
+        return isUnread && received.Epoch < request.Epoch ? new(name, received.Epoch, role.Record.Primary) { Mark = received } : null;
     }
 
-    private static FormerCopy? FindOrderToDelete(VolumeRole role, CopyMark? replica)
+    private static FormerCopy? FindOrderToDelete(VolumeRole role, CopyMark? received)
     {
-        var order = role.FormerCopies.LastOrDefault(copy => copy.Kind == FormerCopyKind.Replica);
-        if (replica is null)
+        var order = role.FormerCopies.LastOrDefault(copy => copy.Kind == FormerCopyKind.Received);
+        if (received is null)
             return order;
-        return replica.VolumeId != role.Record.Id || replica.Sequence > order?.CoveredSequence ? null : order;
+        return received.VolumeId != role.Record.Id || received.Sequence > order?.CoveredSequence ? null : order;
     }
 
-    private static VolumeStep DeleteReplica(VolumeFacts facts, RedundantCopy replica) =>
-        facts.Unconfirmed.GetValueOrDefault(replica.Copy) switch
+    private static VolumeStep DeleteReceived(VolumeFacts facts, RedundantCopy received) =>
+        facts.Unconfirmed.GetValueOrDefault(received.Copy) switch
         {
-            { } failed when MustKeepReplica(failed) => new(VolumeStepKind.KeepReplica),
+            { } failed when MustKeepReceived(failed) => new(VolumeStepKind.KeepReceived),
             { } failed when failed.RetryAfter > TimeSpan.Zero => new(VolumeStepKind.Wait) { WakeAfter = failed.RetryAfter },
-            _ => new(VolumeStepKind.DeleteReplica) { Redundant = replica },
+            _ => new(VolumeStepKind.DeleteReceived) { Redundant = received },
         };
 
     /// <summary>The node was the primary before a failover, whose data is known and is not about to be replaced.</summary>

@@ -6,8 +6,8 @@ using Orchestrator.Worker.Volumes.Replication;
 namespace Orchestrator.Worker.Agent.Standbys;
 
 /// <summary>
-/// The receiving side of <see cref="GroupCopy"/>: commits the updates of a group's replicas when all are prepared. The node decides alone,
-/// so the loss of the primary leaves no replica in doubt. Thread-safe.
+/// The receiving side of <see cref="GroupCopy"/>: commits the updates of a group's received copies when all are prepared. The node decides
+/// alone, so the loss of the primary leaves no received copy in doubt. Thread-safe.
 /// </summary>
 internal sealed class GroupCommits(ICopyEngine engine)
 {
@@ -17,7 +17,7 @@ internal sealed class GroupCommits(ICopyEngine engine)
     /// <summary>Receives one volume's part.</summary>
     /// <param name="receive">Accepts the call and receives the copy. It gets the step that commits; null without a group.</param>
     internal async Task ReceiveAsync(
-        NodeId caller, VolumePeerRequest request, Replica replica, Func<Func<Task>?, Task> receive, CancellationToken stop)
+        NodeId caller, VolumePeerRequest request, ReceivedCopy received, Func<Func<Task>?, Task> receive, CancellationToken stop)
     {
         if (request.Commit is not { } asked)
         {
@@ -30,7 +30,7 @@ internal sealed class GroupCommits(ICopyEngine engine)
         lock (guard)
         {
             commit = pending[key] = pending.GetValueOrDefault(key) ?? new(asked.Volumes, engine);
-            commit.Replicas = [.. commit.Replicas, replica];
+            commit.Replicas = [.. commit.Replicas, received];
         }
 
         try
@@ -60,7 +60,7 @@ internal sealed class GroupCommits(ICopyEngine engine)
         private readonly AsyncSignal failed = new();
         private volatile string? failure;
 
-        internal IReadOnlyList<Replica> Replicas { get; set; } = [];
+        internal IReadOnlyList<ReceivedCopy> Replicas { get; set; } = [];
 
         internal void Fail(string reason)
         {

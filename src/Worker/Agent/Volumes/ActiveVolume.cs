@@ -191,7 +191,7 @@ internal sealed class ActiveVolume(
     /// <param name="node">A standby or a move's target, or this node for the base of its backups.</param>
     internal void ReportRepair(NodeId node)
     {
-        volume.Services.Log.ReplicaRepaired(volume.Name, node);
+        volume.Services.Log.CopyRepaired(volume.Name, node);
         Report(status => status with { Repair = new() { Node = node, At = volume.Services.Time.GetUtcNow() } });
     }
 

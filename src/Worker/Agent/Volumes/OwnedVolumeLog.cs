@@ -55,7 +55,7 @@ internal static partial class OwnedVolumeLog
     public static partial void VolumeCallEnded(this ILogger log, NodeId caller, string reason);
 
     [LoggerMessage(48, LogLevel.Warning, "The copy of volume {Name} on node {Node} was damaged, and is repaired: check that node's disk")]
-    public static partial void ReplicaRepaired(this ILogger log, string name, NodeId node);
+    public static partial void CopyRepaired(this ILogger log, string name, NodeId node);
 
     [LoggerMessage(46, LogLevel.Warning, "Refused a call of node {Caller} for volume {Name}: {Reason}")]
     public static partial void VolumeCallRefused(this ILogger log, NodeId caller, string name, string reason);

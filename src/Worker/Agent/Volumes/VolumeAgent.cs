@@ -82,7 +82,7 @@ public sealed class VolumeAgent
 
     /// <summary>
     /// Set when the host goes down. The source of a move then stays sealed under its name until the next daemon reads the new epoch: it
-    /// would become a replica, and the shutdown would cut its first copy short.
+    /// would become a received copy, and the shutdown would cut its first copy short.
     /// </summary>
     public bool KeepsSources { get; set; }
 
@@ -204,7 +204,7 @@ public sealed class VolumeAgent
         await Task.WhenAll(groups.Select(group => new LastCopySender([.. group], services).RunAsync(stop)));
     }
 
-    /// <summary>After the node has left its cluster: its volumes lose their owner, and its replicas become volumes.</summary>
+    /// <summary>After the node has left its cluster: its volumes lose their owner, and its received copies become volumes.</summary>
     internal async Task LeaveAsync(CancellationToken stop)
     {
         Assign([]);
@@ -230,7 +230,7 @@ public sealed class VolumeAgent
             return;
         }
 
-        ReplicaReceiver? receiver = null;
+        CopyReceiver? receiver = null;
         string? Refusal() => (receiver = runners.GetValueOrDefault(request.Volume ?? "")?.Receiver) is null
             ? ReceivePlan.Refusal(null, caller, request)
             : receiver.Refusal(caller, request);

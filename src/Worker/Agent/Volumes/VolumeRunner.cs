@@ -43,7 +43,7 @@ internal sealed class VolumeRunner : IVolumeGuard
     /// <summary>Null unless the node is the primary, and has the data in place.</summary>
     internal ActiveVolume? Active => jobs?.Volume;
 
-    internal ReplicaReceiver Receiver { get; }
+    internal CopyReceiver Receiver { get; }
 
     public string? Refusal => volume.Newest switch
     {
@@ -119,7 +119,7 @@ internal sealed class VolumeRunner : IVolumeGuard
         var failures = 0;
         using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var beside = Task.WhenAll(
-            new ReplicaScrubber(volume, Receiver).RunAsync(ends.Token), downloader.RunAsync(ends.Token),
+            new CopyScrubber(volume, Receiver).RunAsync(ends.Token), downloader.RunAsync(ends.Token),
             new FormerCopyComparer(volume).RunAsync(ends.Token), volume.Confirmer.Verifier.RunAsync(ends.Token));
         try
         {
@@ -172,7 +172,7 @@ internal sealed class VolumeRunner : IVolumeGuard
             facts = await steps.ObserveAsync(role, stop);
             step = VolumeStepPlan.Next(facts);
             if (heldLock is not null && step.Action is not (VolumeStepKind.KillContainers or VolumeStepKind.StoreRecord))
-                step = VolumeStepPlan.Next(facts = services.Groups.WithFailoverCopies(volume, steps.WithReplica(facts)));
+                step = VolumeStepPlan.Next(facts = services.Groups.WithFailoverCopies(volume, steps.WithReceived(facts)));
             await FollowJobsAsync(facts, connect, stop);
             if (facts is { IsActive: true, IsStored: true } || step.Action is VolumeStepKind.None or VolumeStepKind.Wait)
                 Report(facts, step);

@@ -24,7 +24,7 @@ internal sealed record VolumeState
     /// <summary>The last epoch whose data an operator has removed here.</summary>
     public ulong RemovedEpoch { get; init; }
 
-    /// <summary>The epoch after which this node went from primary to standby, until its next copy (<see cref="ReplicaSeed"/>).</summary>
+    /// <summary>The epoch after which this node went from primary to standby, until its next copy (<see cref="CopySeed"/>).</summary>
     public ulong SwappedEpoch { get; init; }
 
     /// <summary>The last move whose final copy has arrived. That copy never changes again: the leader may already rely on it.</summary>
@@ -38,10 +38,10 @@ internal sealed record VolumeState
     /// <summary>The same for the copies that 0.11.0 has sent, which <see cref="VolumeOwner.Sent"/> lacks. Null: all so far.</summary>
     public ulong? MaxUnrecordedSequence { get; init; }
 
-    /// <summary>The replica's last copy is from a primary that copies a group at one instant, as that of 0.11.0 does not.</summary>
+    /// <summary>The received copy's last copy is from a primary that copies a group at one instant, as that of 0.11.0 does not.</summary>
     [JsonPropertyName("HasGroupInstant")] public bool HasGroupSnapshot { get; init; }
 
-    /// <summary>The time from which the next full read of the replica is counted.</summary>
+    /// <summary>The time from which the next full read of the received copy is counted.</summary>
     public DateTimeOffset? ScrubbedAt { get; init; }
 
     /// <summary>The shim may have a lease for the volume.</summary>
@@ -53,7 +53,7 @@ internal sealed record VolumeState
     /// <summary>See <see cref="StandbyStops"/>.</summary>
     public IReadOnlyList<NodeId> StoppedNodes { get; init => field = value ?? []; } = [];
 
-    /// <summary>The ancestors of the data that the replica receives.</summary>
+    /// <summary>The ancestors of the data that the received copy receives.</summary>
     public IReadOnlyList<VolumeAncestor> Ancestors { get; init => field = value ?? []; } = [];
 }
 

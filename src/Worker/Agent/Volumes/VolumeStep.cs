@@ -30,8 +30,8 @@ internal enum VolumeStepKind
     /// <summary>Give the local volume as it is, or a new one, to the epoch.</summary>
     Claim,
 
-    /// <summary>Stage the replica as the epoch's data.</summary>
-    StageReplica,
+    /// <summary>Stage the received copy as the epoch's data.</summary>
+    StageReceived,
 
     /// <summary>Stage a kept copy as the epoch's data.</summary>
     StageKept,
@@ -60,14 +60,14 @@ internal enum VolumeStepKind
     /// <summary>Make a local volume with another name of the staged data.</summary>
     KeepStaged,
 
-    /// <summary>Make a local volume with another name of the replica.</summary>
-    KeepReplica,
+    /// <summary>Make a local volume with another name of the received copy.</summary>
+    KeepReceived,
 
-    /// <summary>Delete the replica, if its holder confirms.</summary>
-    DeleteReplica,
+    /// <summary>Delete the received copy, if its holder confirms.</summary>
+    DeleteReceived,
 
-    /// <summary>Delete a replica that has no files.</summary>
-    DeleteEmptyReplica,
+    /// <summary>Delete a received copy that has no files.</summary>
+    DeleteEmptyCopy,
 
     /// <summary>Change the mark of a kept copy.</summary>
     MarkKept,
@@ -87,7 +87,7 @@ internal sealed record VolumeStep(VolumeStepKind Action)
 
     public KeptCopy? Copy { get; init; }
 
-    /// <summary>The replica to delete.</summary>
+    /// <summary>The received copy to delete.</summary>
     public RedundantCopy? Redundant { get; init; }
 
     /// <summary>The reason for a wait that needs an operator, with what to do.</summary>
@@ -119,12 +119,12 @@ internal sealed record VolumeFacts
 
     public LocalVolume? Local { get; init; }
     public StoredVolume? Staged { get; init; }
-    public bool HasReplica { get; init; }
+    public bool HasCopy { get; init; }
 
-    public bool ReplicaHasFiles { get; init; }
+    public bool CopyHasFiles { get; init; }
 
-    /// <summary>Null: the replica has no complete copy.</summary>
-    public CopyMark? Replica { get; init; }
+    /// <summary>Null: the received copy has no complete copy.</summary>
+    public CopyMark? ReceivedCopy { get; init; }
 
     /// <summary>See <see cref="GroupPlan.HoldPromotion"/>.</summary>
     public IReadOnlyList<FailoverCopy?> FailoverCopies { get; init; } = [];

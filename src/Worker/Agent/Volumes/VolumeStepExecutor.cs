@@ -12,13 +12,13 @@ using Orchestrator.Worker.Volumes.Replication;
 namespace Orchestrator.Worker.Agent.Volumes;
 
 /// <summary>Reads the facts of one volume from the host, and carries out the steps of <see cref="VolumeStepPlan"/>.</summary>
-internal sealed class VolumeStepExecutor(VolumeContext volume, VolumeLease lease, ReplicaReceiver receiver, RestoreDownloader downloader)
+internal sealed class VolumeStepExecutor(VolumeContext volume, VolumeLease lease, CopyReceiver receiver, RestoreDownloader downloader)
 {
     private readonly VolumeServices services = volume.Services;
     private readonly VolumeStore store = volume.Services.Store;
     private readonly OwnedVolumeFolder folder = volume.Folder;
 
-    /// <summary>The facts without those of the replica and the staged data.</summary>
+    /// <summary>The facts without those of the received copy and the staged data.</summary>
     internal async Task<VolumeFacts> ObserveAsync(VolumeRole? role, CancellationToken stop)
     {
         var local = await store.InspectAsync(volume.Name, stop);
@@ -33,10 +33,10 @@ internal sealed class VolumeStepExecutor(VolumeContext volume, VolumeLease lease
     }
 
     /// <summary>The caller has the receiver's lock.</summary>
-    internal VolumeFacts WithReplica(VolumeFacts facts) => facts with
+    internal VolumeFacts WithReceived(VolumeFacts facts) => facts with
     {
-        Replica = folder.HasReplica ? folder.Replica.Mark : null, HasReplica = folder.HasReplica,
-        ReplicaHasFiles = folder.HasReplica && folder.Replica.HasFiles, Staged = folder.Staged,
+        ReceivedCopy = folder.HasCopy ? folder.ReceivedCopy.Mark : null, HasCopy = folder.HasCopy,
+        CopyHasFiles = folder.HasCopy && folder.ReceivedCopy.HasFiles, Staged = folder.Staged,
     };
 
     internal async Task DoAsync(VolumeStep step, VolumeFacts facts, CancellationToken stop)
@@ -55,8 +55,8 @@ internal sealed class VolumeStepExecutor(VolumeContext volume, VolumeLease lease
                 var owner = new VolumeOwner(record.Id, record.Epoch) { IsReclaimed = record.IsActive };
                 await store.ClaimAsync(new() { Name = volume.Name, Labels = LabelsOf(record) }, owner);
                 break;
-            case VolumeStepKind.StageReplica:
-                await StageReplicaAsync(facts, facts.Replica!, stop);
+            case VolumeStepKind.StageReceived:
+                await StageReceivedAsync(facts, facts.ReceivedCopy!, stop);
                 break;
             case VolumeStepKind.StageKept:
                 await store.WithdrawAsync(step.Name!, folder.StageKept);
@@ -100,15 +100,15 @@ internal sealed class VolumeStepExecutor(VolumeContext volume, VolumeLease lease
             case VolumeStepKind.KeepStaged:
                 services.Log.CopyKept(volume.Name, await store.KeepCopyAsync(folder.Staging, facts.Staged!, step.Copy!));
                 break;
-            case VolumeStepKind.KeepReplica:
-                await receiver.KeepReplicaAsync();
+            case VolumeStepKind.KeepReceived:
+                await receiver.KeepReceivedAsync();
                 break;
-            case VolumeStepKind.DeleteReplica:
+            case VolumeStepKind.DeleteReceived:
                 if (await volume.Confirmer.ConfirmAsync(facts.Role!, step.Redundant!, stop) is { } confirmation)
-                    folder.DeleteReplica(confirmation);
+                    folder.DeleteReceived(confirmation);
                 break;
-            case VolumeStepKind.DeleteEmptyReplica:
-                folder.DeleteEmptyReplica();
+            case VolumeStepKind.DeleteEmptyCopy:
+                folder.DeleteEmptyCopy();
                 break;
             case VolumeStepKind.MarkKept:
                 await store.AmendAsync(
@@ -147,17 +147,17 @@ internal sealed class VolumeStepExecutor(VolumeContext volume, VolumeLease lease
     }
 
     /// <summary>Damaged data has no ancestors, so that the other standbys keep their intact copies.</summary>
-    private async Task StageReplicaAsync(VolumeFacts facts, CopyMark mark, CancellationToken stop)
+    private async Task StageReceivedAsync(VolumeFacts facts, CopyMark mark, CancellationToken stop)
     {
         var isFailover = facts.Role!.Record.Origin.Kind == VolumeOriginKind.Failover;
-        var damage = isFailover ? await services.Engine.FindDamageAsync(folder.Replica, stop) : null;
+        var damage = isFailover ? await services.Engine.FindDamageAsync(folder.ReceivedCopy, stop) : null;
         var next = NewVolume(
             facts, isFailover ? mark.SnapshotTime : null, damage is null ? AncestryPlan.AncestorsAfter(facts.State.Ancestors, mark) : []);
         var until = isFailover ? receiver.FindUnchangedUntil(mark) : null;
-        var fingerprint = isFailover && damage is null ? services.Engine.FindFingerprint(folder.Replica) : null;
-        var wasRead = isFailover && services.Engine.WasRead(folder.Replica);
+        var fingerprint = isFailover && damage is null ? services.Engine.FindFingerprint(folder.ReceivedCopy) : null;
+        var wasRead = isFailover && services.Engine.WasRead(folder.ReceivedCopy);
         var owner = next.Owner! with { Damage = damage, UnchangedUntil = until, Fingerprint = fingerprint, WasRead = wasRead };
-        folder.StageReplica(next with { Owner = owner });
+        folder.StageReceived(next with { Owner = owner });
     }
 
     private static VolumeState WithRole(VolumeState state, VolumeRole role)

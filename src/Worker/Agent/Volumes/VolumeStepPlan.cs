@@ -41,8 +41,8 @@ internal static class VolumeStepPlan
             return new(VolumeStepKind.StoreActive);
         if (facts.State.IsLeased && facts.Role is not { NeedsLease: true })
             return new(VolumeStepKind.EndLease);
-        if (facts.HasReplica && facts.Role is not ({ IsStandby: true } or { IsTarget: true }))
-            return FormerCopyPlan.DecideReplica(facts);
+        if (facts.HasCopy && facts.Role is not ({ IsStandby: true } or { IsTarget: true }))
+            return FormerCopyPlan.DecideReceived(facts);
         return FormerCopyPlan.ExpireSources(facts) ?? new(VolumeStepKind.Forget);
     }
 
@@ -158,15 +158,15 @@ internal static class VolumeStepPlan
 
     private static VolumeStep Stage(VolumeFacts facts, OwnedVolume record)
     {
-        var mark = facts.Replica?.VolumeId == record.Id ? facts.Replica : null;
+        var mark = facts.ReceivedCopy?.VolumeId == record.Id ? facts.ReceivedCopy : null;
         return record.Origin.Kind switch
         {
             VolumeOriginKind.Move when mark is { Kind: CopyKind.Final } && mark.Epoch == record.Epoch - 1 =>
-                new(VolumeStepKind.StageReplica),
+                new(VolumeStepKind.StageReceived),
             VolumeOriginKind.Move =>
                 new(VolumeStepKind.Wait) { Error = $"the final copy of the move is missing on this node. {Remedy(facts)}" },
             VolumeOriginKind.Failover when mark is { Kind: not CopyKind.PreCopy } && mark.Epoch < record.Epoch =>
-                GroupPlan.HoldPromotion(record, facts.FailoverCopies) ?? new(VolumeStepKind.StageReplica),
+                GroupPlan.HoldPromotion(record, facts.FailoverCopies) ?? new(VolumeStepKind.StageReceived),
             VolumeOriginKind.Failover =>
                 new(VolumeStepKind.Wait) { Error = $"the standby copy is missing on this node. {Remedy(facts)}" },
             VolumeOriginKind.Restore when facts.IsDownloaded => new(VolumeStepKind.StageBackup),

@@ -6,7 +6,7 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Worker.Images.ClusterRegistry;
 
 /// <summary>Reads, mounts and deletes the blobs of a repository, wherever in the cluster they are.</summary>
-internal sealed class BlobHandler(ReplicaStore content, PendingBlobs fresh, BlobReplicator copies, RegistryDependencies parts)
+internal sealed class BlobHandler(CopyStore content, PendingBlobs fresh, BlobReplicator copies, RegistryDependencies parts)
 {
     /// <summary>Content in a repository; null: the repository does not have it.</summary>
     internal async Task<RegistryBlob?> FindAsync(string repository, string digest, RegistryCaller caller, CancellationToken stop)

@@ -5,8 +5,8 @@ using Orchestrator.Worker.Images.Registry;
 
 namespace Orchestrator.Worker.Images.ClusterRegistry;
 
-/// <summary>Copies blobs between the nodes that store their replicas.</summary>
-internal sealed class BlobReplicator(ReplicaStore content, RegistryDependencies parts) : IDisposable
+/// <summary>Copies blobs between the nodes that store their copies.</summary>
+internal sealed class BlobReplicator(CopyStore content, RegistryDependencies parts) : IDisposable
 {
     private const int ChunkSize = 256 * 1024;
 
@@ -87,13 +87,13 @@ internal sealed class BlobReplicator(ReplicaStore content, RegistryDependencies 
     }
 
     /// <summary>Completes when the stated number of nodes has all of the content, or as many as take it.</summary>
-    internal async Task<ReplicaPlacement> SpreadAsync(IReadOnlyList<RegistryBlob> blobs, CancellationToken stop)
+    internal async Task<CopyPlacement> SpreadAsync(IReadOnlyList<RegistryBlob> blobs, CancellationToken stop)
     {
         var nodes = Nodes().Where(n => n.Up || n.Id == parts.Self).ToDictionary(n => n.Id);
         var up = nodes.Count;
         var copies = parts.Table()?.Spec?.Copies ?? 1;
         var held = blobs.Select(b => (Node: parts.Self, b.Digest)).ToList();
-        while (ReplicaPlacementPlan.Next(blobs, [.. nodes.Keys], copies, held.ToLookup(h => h.Node, h => h.Digest)) is { Count: > 0 } next)
+        while (CopyPlacementPlan.Next(blobs, [.. nodes.Keys], copies, held.ToLookup(h => h.Node, h => h.Digest)) is { Count: > 0 } next)
         {
             var asked = next.Select(async to => (to.Key, Kept: await TryKeepAsync(nodes[to.Key], new() { Blobs = to.Value }, stop)))
                 .ToList();

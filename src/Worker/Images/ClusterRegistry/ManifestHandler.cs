@@ -9,7 +9,7 @@ using Orchestrator.Worker.Images.Content;
 namespace Orchestrator.Worker.Images.ClusterRegistry;
 
 /// <summary>Reads, adds and removes manifests and tags.</summary>
-internal sealed class ManifestHandler(ReplicaStore content, PendingBlobs fresh, BlobReplicator copies, RegistryDependencies parts)
+internal sealed class ManifestHandler(CopyStore content, PendingBlobs fresh, BlobReplicator copies, RegistryDependencies parts)
 {
     /// <summary>The parameter by which a list of referrers has one kind alone.</summary>
     internal const string TypeFilter = "artifactType";

@@ -18,7 +18,7 @@ internal sealed class PendingBlobs(TimeProvider time)
 
     internal void Expire()
     {
-        foreach (var (key, added) in all.Where(f => time.GetElapsedTime(f.Value) > ReplicaStore.Grace))
+        foreach (var (key, added) in all.Where(f => time.GetElapsedTime(f.Value) > CopyStore.Grace))
             all.TryRemove(KeyValuePair.Create(key, added));
     }
 }

@@ -13,7 +13,7 @@ namespace Orchestrator.Worker.Images.ClusterRegistry;
 /// store.
 /// </summary>
 internal sealed class RegistryPeerHandler(
-    ReplicaStore content, BlobReplicator copies, MirrorHandler mirrors, Func<RegistryNodeStatus> status)
+    CopyStore content, BlobReplicator copies, MirrorHandler mirrors, Func<RegistryNodeStatus> status)
 {
     /// <summary>The path of all of these calls.</summary>
     internal const string Root = "/registry/";

@@ -22,7 +22,7 @@ public sealed class RegistryServer : IDisposable
     private const string TokenPath = "/v2/token";
 
     private readonly RegistryDependencies parts;
-    private readonly ReplicaStore content;
+    private readonly CopyStore content;
     private readonly Uploads uploads;
     private readonly BlobReplicator copies;
     private readonly BlobHandler blobs;

@@ -8,7 +8,7 @@ namespace Orchestrator.Worker.Images.ClusterRegistry;
 
 /// <summary>Replicates the blobs that this node should store, and deletes those that it no longer needs.</summary>
 /// <param name="tidy">Removes what clients have left behind. Called in every turn.</param>
-internal sealed class ReplicationLoop(ReplicaStore content, BlobReplicator copies, RegistryDependencies parts, Action tidy)
+internal sealed class ReplicationLoop(CopyStore content, BlobReplicator copies, RegistryDependencies parts, Action tidy)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(15);
 

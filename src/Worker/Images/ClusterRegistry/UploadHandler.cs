@@ -5,7 +5,7 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Worker.Images.ClusterRegistry;
 
 /// <summary>Handles blob uploads: in one request, in chunks, or as a stream (distribution-spec, "Pushing Blobs").</summary>
-internal sealed class UploadHandler(Uploads uploads, ReplicaStore content, PendingBlobs fresh, BlobHandler blobs)
+internal sealed class UploadHandler(Uploads uploads, CopyStore content, PendingBlobs fresh, BlobHandler blobs)
 {
     internal async Task BeginAsync(HttpContext http, string repository, RegistryCaller caller)
     {

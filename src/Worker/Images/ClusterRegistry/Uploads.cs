@@ -90,7 +90,7 @@ internal sealed class Upload(string id, string repository, BlobWriter writer, Pi
 }
 
 /// <summary>The uploads at this node. They end with the daemon: clients then begin again.</summary>
-internal sealed class Uploads(ReplicaStore content, TimeProvider time) : IDisposable
+internal sealed class Uploads(CopyStore content, TimeProvider time) : IDisposable
 {
     /// <summary>The maximum time between two requests of a client.</summary>
     private static readonly TimeSpan IdleTimeout = TimeSpan.FromHours(1);

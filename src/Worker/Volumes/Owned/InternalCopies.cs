@@ -52,7 +52,7 @@ internal sealed class InternalCopies(VolumeStore store, string root)
 
     private static string ExplainUse(InternalCopy copy) => copy.Kind switch
     {
-        VolumeCopyNames.Replica => $"it is a standby copy or a move's target: lower the \"copies\" of {copy.Volume}, or cancel its move",
+        VolumeCopyNames.Received => $"it is a standby copy or a move's target: lower the \"copies\" of {copy.Volume}, or cancel its move",
         VolumeCopyNames.Verifying => "a test restore writes it, and deletes it at its end",
         VolumeCopyNames.BackupBase or VolumeCopyNames.BackupCache =>
             $"the next backup reads it: remove the \"backup\" of {copy.Volume} first",

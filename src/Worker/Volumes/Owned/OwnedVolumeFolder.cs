@@ -6,8 +6,8 @@ using Orchestrator.Worker.Volumes.Replication;
 namespace Orchestrator.Worker.Volumes.Owned;
 
 /// <summary>
-/// <c>DATA-ROOT/volumes/.owned/NAME</c>, which no container sees. It has the replica, the sender's scratch folder, and the staged volume: a
-/// complete volume's folder that one rename puts in place. One operation at a time.
+/// <c>DATA-ROOT/volumes/.owned/NAME</c>, which no container sees. It has the received copy, the sender's scratch folder, and the staged
+/// volume: a complete volume's folder that one rename puts in place. One operation at a time.
 /// </summary>
 internal sealed class OwnedVolumeFolder(string volumes, string name)
 {
@@ -16,7 +16,7 @@ internal sealed class OwnedVolumeFolder(string volumes, string name)
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
     private readonly string root = Path.Combine(volumes, Parent, name);
-    private Replica? replica;
+    private ReceivedCopy? received;
 
     internal VolumeFolder Staging => new(root, "staged");
 
@@ -24,19 +24,19 @@ internal sealed class OwnedVolumeFolder(string volumes, string name)
     internal StoredVolume? Staged => !Directory.Exists(Staging.Data) ? null
         : Staging.Read() ?? throw new IOException($"the record beside {Staging.Data} is unreadable: move that folder elsewhere");
 
-    internal bool HasReplica => Directory.Exists(ReplicaPath);
+    internal bool HasCopy => Directory.Exists(CopyPath);
 
-    internal Replica Replica => replica ??= OpenReplica();
+    internal ReceivedCopy ReceivedCopy => received ??= OpenCopy();
 
-    /// <summary>For a reader of its mark that does not hold the replica's lock; null until a holder has opened it.</summary>
-    internal Replica? OpenedReplica => replica;
+    /// <summary>For a reader of its mark that does not hold the received copy's lock; null until a holder has opened it.</summary>
+    internal ReceivedCopy? OpenedCopy => received;
 
     internal SpareSpace Spare { get; init; } = SpareSpace.None;
 
     /// <summary>The folders that can hold as much data as the volume, each with its kind in <see cref="VolumeCopyNames"/>.</summary>
     internal IEnumerable<(string Kind, string Path)> Copies =>
     [
-        (VolumeCopyNames.Replica, ReplicaPath), (VolumeCopyNames.BackupBase, BasePath), (VolumeCopyNames.BackupCache, CachePath),
+        (VolumeCopyNames.Received, CopyPath), (VolumeCopyNames.BackupBase, BasePath), (VolumeCopyNames.BackupCache, CachePath),
         (VolumeCopyNames.Verifying, VerifyPath), (VolumeCopyNames.Restoring, FillingPath), (VolumeCopyNames.Staged, Staging.Data),
     ];
 
@@ -44,7 +44,7 @@ internal sealed class OwnedVolumeFolder(string volumes, string name)
 
     internal string WorkPath => Path.Combine(root, "work");
 
-    private string ReplicaPath => Path.Combine(root, "replica");
+    private string CopyPath => Path.Combine(root, "replica");
 
     private string BasePath => Path.Combine(WorkPath, "snapshot");
 
@@ -57,15 +57,15 @@ internal sealed class OwnedVolumeFolder(string volumes, string name)
     /// <summary>Returns the scratch folder of the volume's sender.</summary>
     internal string CreateWork() => Directory.CreateDirectory(Create(WorkPath)).FullName;
 
-    /// <summary>Stages the replica's data as this volume.</summary>
-    internal void StageReplica(StoredVolume volume)
+    /// <summary>Stages the received copy's data as this volume.</summary>
+    internal void StageReceived(StoredVolume volume)
     {
         Staging.Prepare(volume);
         if (volume.Kept is null)
-            Replica.Promote(Staging.Data);
+            ReceivedCopy.Promote(Staging.Data);
         else
-            Replica.Salvage(Staging.Data);
-        DeleteReplicaFolder();
+            ReceivedCopy.Salvage(Staging.Data);
+        DeleteCopyFolder();
     }
 
     /// <summary>Stages a kept copy with its own record, so that it is kept again if the epoch passes.</summary>
@@ -124,16 +124,16 @@ internal sealed class OwnedVolumeFolder(string volumes, string name)
 
     internal Task DeleteBaseAsync() => DeleteAsync(BasePath);
 
-    internal void DeleteReplica(CopyConfirmation confirmation)
+    internal void DeleteReceived(CopyConfirmation confirmation)
     {
-        confirmation.AssertIsFor(VolumeCopyNames.Internal(name, VolumeCopyNames.Replica));
-        DeleteReplicaFolder();
+        confirmation.AssertIsFor(VolumeCopyNames.Internal(name, VolumeCopyNames.Received));
+        DeleteCopyFolder();
     }
 
-    internal void DeleteEmptyReplica()
+    internal void DeleteEmptyCopy()
     {
-        Invariant.Assert(!Replica.HasFiles, "a replica with files is deleted only with a confirmation");
-        DeleteReplicaFolder();
+        Invariant.Assert(!ReceivedCopy.HasFiles, "a replica with files is deleted only with a confirmation");
+        DeleteCopyFolder();
     }
 
     /// <summary>Deletes what the primary keeps for its next copy and its next backup.</summary>
@@ -143,23 +143,23 @@ internal sealed class OwnedVolumeFolder(string volumes, string name)
         Delete(CachePath);
     }
 
-    /// <summary>Deletes the folder, which must have neither a replica nor staged data.</summary>
+    /// <summary>Deletes the folder, which must have neither a received copy nor staged data.</summary>
     internal void Delete()
     {
-        Invariant.Assert(!HasReplica && Staged is null, "a folder with data is never deleted");
+        Invariant.Assert(!HasCopy && Staged is null, "a folder with data is never deleted");
         Delete(root);
     }
 
-    private void DeleteReplicaFolder()
+    private void DeleteCopyFolder()
     {
-        Replica.Delete();
-        replica = null;
-        Delete(ReplicaPath);
+        ReceivedCopy.Delete();
+        received = null;
+        Delete(CopyPath);
     }
 
-    private Replica OpenReplica()
+    private ReceivedCopy OpenCopy()
     {
-        var opened = Replica.Open(Create(ReplicaPath), Path.Combine(volumes, Parent, ".commits"));
+        var opened = ReceivedCopy.Open(Create(CopyPath), Path.Combine(volumes, Parent, ".commits"));
         opened.Folder.Spare = Spare;
         return opened;
     }

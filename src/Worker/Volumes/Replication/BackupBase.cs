@@ -9,8 +9,8 @@ using Orchestrator.Worker.Volumes.Replication.Sending;
 namespace Orchestrator.Worker.Volumes.Replication;
 
 /// <summary>
-/// The local replica from which a volume without reflinks is backed up. A backup reads every file that has changed in full, so those files
-/// are scrubbed before it. Calls do not overlap.
+/// The local received copy from which a volume without reflinks is backed up. A backup reads every file that has changed in full, so those
+/// files are scrubbed before it. Calls do not overlap.
 /// </summary>
 internal sealed class BackupBase(SourceVolume volume, string folder)
 {
@@ -19,20 +19,22 @@ internal sealed class BackupBase(SourceVolume volume, string folder)
     private long? scrubbedAt;
     private volatile bool hasReachedFloor;
 
-    /// <summary>The data that gives way to the replica.</summary>
+    /// <summary>The data that gives way to the received copy.</summary>
     internal SpareSpace Spare { get; set; } = SpareSpace.None;
 
     private string Grave => folder + ".gone";
 
     private bool IsShortOfSpace => hasReachedFloor || !DiskFloor.Fits(FileSystemUsage.Read(volume.Work));
 
-    /// <summary>Brings the replica to a new instant, and returns that. A replica that does not fit on the disk is deleted.</summary>
+    /// <summary>
+    /// Brings the received copy to a new instant, and returns that. A received copy that does not fit on the disk is deleted.
+    /// </summary>
     internal async Task<(DateTimeOffset SnapshotTime, bool IsRepaired)> UpdateAsync(SharedFreeze? shared, CancellationToken cancel)
     {
-        var replica = await BlockingWork.Start(() => Open(cancel), cancel);
+        var received = await BlockingWork.Start(() => Open(cancel), cancel);
         try
         {
-            return await UpdateAsync(replica, shared, cancel);
+            return await UpdateAsync(received, shared, cancel);
         }
         catch (IOException failure) when (!cancel.IsCancellationRequested && IsShortOfSpace)
         {
@@ -41,7 +43,7 @@ internal sealed class BackupBase(SourceVolume volume, string folder)
         }
     }
 
-    /// <summary>One rename ends the replica, because a part of it could pass for all of it after a crash. It blocks.</summary>
+    /// <summary>One rename ends the received copy, because a part of it could pass for all of it after a crash. It blocks.</summary>
     internal void Delete()
     {
         DeleteGrave();
@@ -52,10 +54,10 @@ internal sealed class BackupBase(SourceVolume volume, string folder)
         DeleteGrave();
     }
 
-    /// <summary>The hashes that were taken from the volume at this instant; null if the replica has another one.</summary>
+    /// <summary>The hashes that were taken from the volume at this instant; null if the received copy has another one.</summary>
     internal VolumeChecksums? OpenChecksums(DateTimeOffset instant) =>
-        Directory.Exists(folder) && Replica.Open(folder).Folder is { Record: { Digest: { } digest } record } replica
-        && record.Mark?.SnapshotTime == instant && replica.Manifests.Find(digest) is { } manifest
+        Directory.Exists(folder) && ReceivedCopy.Open(folder).Folder is { Record: { Digest: { } digest } record } received
+        && record.Mark?.SnapshotTime == instant && received.Manifests.Find(digest) is { } manifest
             ? new(manifest, record.Key)
             : null;
 
@@ -63,8 +65,8 @@ internal sealed class BackupBase(SourceVolume volume, string folder)
         $"a backup without reflinks needs a second copy of the volume, and {reason}: free some space there, move the volume to a larger "
         + "disk, back it up with \"dump\", or put the data root on xfs or btrfs", inner);
 
-    /// <summary>Refuses a new replica that cannot fit, before it is written.</summary>
-    private Replica Open(CancellationToken cancel)
+    /// <summary>Refuses a new received copy that cannot fit, before it is written.</summary>
+    private ReceivedCopy Open(CancellationToken cancel)
     {
         DeleteGrave();
         if (!Directory.Exists(Path.Combine(folder, "data")))
@@ -81,10 +83,10 @@ internal sealed class BackupBase(SourceVolume volume, string folder)
                 throw NoSpace($"the disk of {volume.Work} has no inodes for its {inodes} files");
         }
 
-        var replica = Replica.Open(folder);
+        var received = ReceivedCopy.Open(folder);
         hasReachedFloor = false;
-        replica.Folder.Spare = Spare with { Free = Free };
-        return replica;
+        received.Folder.Spare = Spare with { Free = Free };
+        return received;
     }
 
     private void Free(long bytes, long inodes)
@@ -101,33 +103,33 @@ internal sealed class BackupBase(SourceVolume volume, string folder)
 
     /// <summary>Damage costs a second instant.</summary>
     private async Task<(DateTimeOffset SnapshotTime, bool IsRepaired)> UpdateAsync(
-        Replica replica, SharedFreeze? shared, CancellationToken cancel)
+        ReceivedCopy received, SharedFreeze? shared, CancellationToken cancel)
     {
         for (var attempt = 1; ; attempt++)
         {
             var began = TimeProvider.System.GetUtcNow() - volume.Limits.Settling; // the clock of ctimes
-            var copy = await CopyAsync(replica, shared, cancel);
-            if (await BlockingWork.Start(() => FindDamage(replica, began, cancel), cancel) is not { } damage)
+            var copy = await CopyAsync(received, shared, cancel);
+            if (await BlockingWork.Start(() => FindDamage(received, began, cancel), cancel) is not { } damage)
                 return (copy.Mark.SnapshotTime, copy.IsRepaired);
             if (attempt > 1)
                 throw new ReplicationException($"the disk of {folder} does not keep {damage} as it was written: check that disk");
         }
     }
 
-    private string? FindDamage(Replica replica, DateTimeOffset changedSince, CancellationToken cancel)
+    private string? FindDamage(ReceivedCopy received, DateTimeOffset changedSince, CancellationToken cancel)
     {
         var isFull = scrubbedAt is not { } last || volume.Time.GetElapsedTime(last) >= FullScrubInterval;
         var since = isFull ? long.MinValue : (changedSince - DateTimeOffset.UnixEpoch).Ticks * TimeSpan.NanosecondsPerTick;
         var (known, began) = (scrubbedAt, volume.Time.GetTimestamp());
         scrubbedAt = null; // a scrub that does not end leaves changed files unread
-        new ReplicaScrub(replica.Folder) { ChangedSince = since }.Run(_ => false, cancel);
-        if (replica.IsDamaged)
-            return replica.Folder.Record.Damage;
+        new CopyScrub(received.Folder) { ChangedSince = since }.Run(_ => false, cancel);
+        if (received.IsDamaged)
+            return received.Folder.Record.Damage;
         scrubbedAt = isFull ? began : known;
         return null;
     }
 
-    private async Task<CopyResult> CopyAsync(Replica replica, SharedFreeze? shared, CancellationToken cancel)
+    private async Task<CopyResult> CopyAsync(ReceivedCopy received, SharedFreeze? shared, CancellationToken cancel)
     {
         var options = new PipeOptions(
             pauseWriterThreshold: 1 << 20, resumeWriterThreshold: 1 << 19, minimumSegmentSize: 1 << 16, useSynchronizationContext: false);
@@ -151,7 +153,7 @@ internal sealed class BackupBase(SourceVolume volume, string folder)
             try
             {
                 var channel = new CopyChannel(forth.Reader.AsStream(), back.Writer.AsStream(), null, cancel);
-                await replica.ReceiveAsync(channel, _ => true, keepsSnapshot: false, cancel);
+                await received.ReceiveAsync(channel, _ => true, keepsSnapshot: false, cancel);
             }
             finally
             {

@@ -5,7 +5,7 @@ using Orchestrator.Worker.Volumes.Replication.Sending;
 namespace Orchestrator.Worker.Volumes.Replication;
 
 /// <summary>
-/// Copies a volume that a container has mounted, over the container's stdio. Files cannot be renamed across mounts, so the replica is
+/// Copies a volume that a container has mounted, over the container's stdio. Files cannot be renamed across mounts, so the received copy is
 /// staged inside the volume. The volume's own files stay as they are until the final copy is verified and durable.
 /// </summary>
 /// <param name="data">The mount point.</param>
@@ -35,11 +35,11 @@ public sealed class StagedVolume(string data)
     {
         Install();
         DirectoryStack.CreatePrivate(Staging);
-        var replica = Replica.Open(Path.Combine(Staging, "replica"));
-        await replica.ReceiveAsync(new CopyChannel(streams.Input, streams.Output, null, cancel), _ => true, keepsSnapshot: false, cancel);
-        if (replica.Mark is not { Kind: CopyKind.Final })
+        var received = ReceivedCopy.Open(Path.Combine(Staging, "replica"));
+        await received.ReceiveAsync(new CopyChannel(streams.Input, streams.Output, null, cancel), _ => true, keepsSnapshot: false, cancel);
+        if (received.Mark is not { Kind: CopyKind.Final })
             return;
-        replica.Promote(Verified);
+        received.Promote(Verified);
         Install();
     }
 

@@ -7,17 +7,17 @@ using Orchestrator.Worker.Volumes.Replication.Receiving;
 namespace Orchestrator.Worker.Volumes.Replication;
 
 /// <summary>
-/// The digest of a replica's manifest with the seed of its hashes, as text. It covers every name, attribute and byte, so another node can
-/// tell from it whether a tree equals the replica.
+/// The digest of a received copy's manifest with the seed of its hashes, as text. It covers every name, attribute and byte, so another node
+/// can tell from it whether a tree equals the received copy.
 /// </summary>
 internal static class TreeFingerprint
 {
-    /// <summary>Null if the replica has no manifest of its data.</summary>
-    internal static string? Find(Replica replica) =>
-        replica.Folder.Record is { Digest: { } digest } record ? Format(record.Key, digest) : null;
+    /// <summary>Null if the received copy has no manifest of its data.</summary>
+    internal static string? Find(ReceivedCopy received) =>
+        received.Folder.Record is { Digest: { } digest } record ? Format(record.Key, digest) : null;
 
     /// <param name="scratch">A folder that this call creates and deletes.</param>
-    /// <param name="instant">That of the replica. A file with a later time differs, which saves reading a large database.</param>
+    /// <param name="instant">That of the received copy. A file with a later time differs, which saves reading a large database.</param>
     internal static Task<bool> MatchesAsync(
         string tree, string scratch, string fingerprint, DateTimeOffset instant, CancellationToken cancel) =>
         BlockingWork.Start(
@@ -55,7 +55,7 @@ internal static class TreeFingerprint
     private static string Read(string tree, string scratch, long key, CancellationToken cancel)
     {
         using var scanner = new TreeScanner(tree, scratch, ScanMode.Verify, TimeSpan.Zero);
-        using var diff = new TreeDiff(null, new ManifestFolder(scratch, key), new ReplicaCheck(), scratch);
+        using var diff = new TreeDiff(null, new ManifestFolder(scratch, key), new CopyCheck(), scratch);
         using var manifest = diff.Run(scanner, cancel);
         return Format(key, manifest.Digest);
     }

@@ -5,7 +5,7 @@ using Orchestrator.Worker.Volumes.Replication.Sending;
 
 namespace Orchestrator.Worker.Volumes.Replication;
 
-/// <summary>Copies a volume's folder to replicas, and makes snapshots of it. It never changes the folder.</summary>
+/// <summary>Copies a volume's folder to received copies, and makes snapshots of it. It never changes the folder.</summary>
 public sealed class VolumeSender
 {
     private readonly SourceVolume volume;
@@ -40,16 +40,16 @@ public sealed class VolumeSender
         Directory.Exists(data) ? TreeWalker.Measure(data, Path.GetFullPath(Path.Combine(data, "..")), CancellationToken.None).Bytes : 0;
 
     /// <summary>
-    /// Sends one copy to a <see cref="Replica"/>, and returns when that has it durably. It may be called for several replicas at once. The
-    /// stream stays open, but has no further use after a failure.
+    /// Sends one copy to a <see cref="ReceivedCopy"/>, and returns when that has it durably. It may be called for several received copies
+    /// at once. The stream stays open, but has no further use after a failure.
     /// </summary>
     /// <param name="progress">Called on the copy's thread, and never during a freeze.</param>
     public Task<CopyResult> SendAsync(Stream duplex, CopyRequest request, Action<CopyProgress>? progress, CancellationToken cancel) =>
         BlockingWork.Start(() => SendSession.Run(SourceFor(request), (duplex, duplex), request, progress, cancel), cancel);
 
     /// <summary>
-    /// Makes a folder with one instant: of reflinks, or else a replica that stays in the work folder, so that the next snapshot writes only
-    /// the changes. It waits until the former snapshot is disposed.
+    /// Makes a folder with one instant: of reflinks, or else a received copy that stays in the work folder, so that the next snapshot
+    /// writes only the changes. It waits until the former snapshot is disposed.
     /// </summary>
     /// <param name="shared">Null: the sender's own freeze.</param>
     public async Task<VolumeSnapshot> SnapshotAsync(SharedFreeze? shared, CancellationToken cancel)
@@ -72,7 +72,9 @@ public sealed class VolumeSender
         }
     }
 
-    /// <summary>Whether the data is still that of a replica's last copy. It freezes nothing, and must not overlap the next copy.</summary>
+    /// <summary>
+    /// Whether the data is still that of a received copy's last copy. It freezes nothing, and must not overlap the next copy.
+    /// </summary>
     internal Task<bool> IsUnchangedAsync(CopyResult since, CancellationToken cancel) => BlockingWork.Start(
         () => since.Manifest is var (folder, digest) && UnchangedScan.Run(volume, folder, digest, cancel), cancel);
 
@@ -90,7 +92,7 @@ public sealed class VolumeSender
         }
     }
 
-    /// <summary>Deletes the replica that the last snapshot has left. False: a snapshot exists, so nothing was deleted.</summary>
+    /// <summary>Deletes the received copy that the last snapshot has left. False: a snapshot exists, so nothing was deleted.</summary>
     internal async Task<bool> TryDeleteBaseAsync()
     {
         if (!snapshotLock.Writer.TryWrite(true))

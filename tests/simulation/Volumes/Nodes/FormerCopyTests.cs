@@ -109,7 +109,7 @@ public sealed class FormerCopyTests
         db.Isolated.Add(standby.Id);
         db.SetCopies(0);
         db.Lab.RunFor(Minute);
-        Assert.Equal(FormerCopyKind.Replica, Assert.Single(db.Volume.FormerCopies).Kind);
+        Assert.Equal(FormerCopyKind.Received, Assert.Single(db.Volume.FormerCopies).Kind);
 
         db.Isolated.Clear();
 

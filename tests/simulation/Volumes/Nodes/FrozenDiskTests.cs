@@ -58,9 +58,9 @@ public sealed class FrozenDiskTests
         db.Rest();
         var former = db.Primary;
         var standby = db.Nodes.Single(node => node.Id == db.Volume.Standbys[0]);
-        string Replica() => string.Join(' ', Rows.FindAll(standby.Disk));
-        var before = Replica();
-        db.Lab.Until(_ => Replica() != before, TimeSpan.FromSeconds(30), "the standby has got a copy");
+        string ReceivedCopy() => string.Join(' ', Rows.FindAll(standby.Disk));
+        var before = ReceivedCopy();
+        db.Lab.Until(_ => ReceivedCopy() != before, TimeSpan.FromSeconds(30), "the standby has got a copy");
         db.Lab.RunFor(TimeSpan.FromSeconds(3));
         former.Device.ReadTime = TimeSpan.FromSeconds(copySeconds);
         db.Lab.Act(former.Device.Freeze);

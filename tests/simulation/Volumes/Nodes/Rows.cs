@@ -14,7 +14,7 @@ internal static class Rows
     /// <summary>Changes a byte, but neither the length nor the set of writes.</summary>
     internal static void Damage(string folder) => Write(folder, $" {Read(folder)[..^1]}");
 
-    /// <summary>The writes in all copies on a node's disk: in volumes, in kept copies and in replicas.</summary>
+    /// <summary>The writes in all copies on a node's disk: in volumes, in kept copies and in received copies.</summary>
     internal static IEnumerable<(string Volume, string Write)> FindAll(string disk) =>
         from file in Directory.Exists(disk) ? Directory.GetFiles(disk, Name, SearchOption.AllDirectories) : []
         let folder = Path.GetRelativePath($"{disk}/volumes", file).Split('/').First(part => part != OwnedVolumeFolder.Parent)

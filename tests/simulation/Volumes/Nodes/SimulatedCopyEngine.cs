@@ -9,10 +9,10 @@ using Orchestrator.Worker.Volumes.Replication;
 
 namespace Orchestrator.Tests.Simulation.Volumes.Nodes;
 
-/// <summary>Copies a volume of one file into a real replica, without threads. The real engine has its own tests of crashes.</summary>
+/// <summary>Copies a volume of one file into a real received copy, without threads. The real engine has its own tests of crashes.</summary>
 internal sealed class SimulatedCopyEngine(TimeProvider time, FailingDisk disk) : ICopyEngine
 {
-    private readonly Dictionary<Replica, Copy> prepared = [];
+    private readonly Dictionary<ReceivedCopy, Copy> prepared = [];
 
     public async Task<CopyResult> SendAsync(
         ActiveVolume volume, Stream stream, CopyRequest request, Action<CopyProgress>? progress, CancellationToken stop)
@@ -40,37 +40,38 @@ internal sealed class SimulatedCopyEngine(TimeProvider time, FailingDisk disk) :
     public Task<bool> IsUnchangedAsync(ActiveVolume volume, CopyResult since, CancellationToken stop) =>
         Task.FromResult(Rows.Read(volume.Context.Services.Store.MountpointOf(volume.Context.Name)).Length == since.TotalBytes);
 
-    public async Task ReceiveAsync(Replica replica, Stream stream, Func<CopyMark, bool> admits, Func<Task>? commit, CancellationToken stop)
+    public async Task ReceiveAsync(
+        ReceivedCopy received, Stream stream, Func<CopyMark, bool> admits, Func<Task>? commit, CancellationToken stop)
     {
         var buffer = new byte[32 << 10];
         var length = await stream.ReadAsync(buffer, stop);
         if (length == 0 || JsonSerializer.Deserialize<Copy>(buffer.AsSpan(0, length)) is not { } copy || !admits(copy.Mark))
             throw new ReplicationException("the copy has ended, or is not admitted");
         await disk.WriteAsync(stop);
-        prepared[replica] = copy;
-        await (commit?.Invoke() ?? CommitAsync([replica]));
+        prepared[received] = copy;
+        await (commit?.Invoke() ?? CommitAsync([received]));
         await stream.WriteAsync(new byte[1], stop);
     }
 
-    public Task CommitAsync(IReadOnlyList<Replica> replicas)
+    public Task CommitAsync(IReadOnlyList<ReceivedCopy> replicas)
     {
-        foreach (var replica in replicas)
+        foreach (var received in replicas)
         {
-            Rows.Write(Directory.CreateDirectory(replica.Folder.Data).FullName, prepared[replica].Rows);
-            replica.Folder.Save(replica.Folder.Record with { Mark = prepared[replica].Mark });
+            Rows.Write(Directory.CreateDirectory(received.Folder.Data).FullName, prepared[received].Rows);
+            received.Folder.Save(received.Folder.Record with { Mark = prepared[received].Mark });
         }
 
         return Task.CompletedTask;
     }
 
-    public Task<bool> ScrubAsync(Replica replica, long bytesPerSecond, Func<bool> isAwaited, CancellationToken stop) =>
+    public Task<bool> ScrubAsync(ReceivedCopy received, long bytesPerSecond, Func<bool> isAwaited, CancellationToken stop) =>
         Task.FromResult(true);
 
-    public Task<string?> FindDamageAsync(Replica replica, CancellationToken stop) => Task.FromResult<string?>(null);
+    public Task<string?> FindDamageAsync(ReceivedCopy received, CancellationToken stop) => Task.FromResult<string?>(null);
 
-    public string? FindFingerprint(Replica replica) => Fingerprint(replica.Folder.Data);
+    public string? FindFingerprint(ReceivedCopy received) => Fingerprint(received.Folder.Data);
 
-    public bool WasRead(Replica replica) => !disk.HasUnreadReplicas;
+    public bool WasRead(ReceivedCopy received) => !disk.HasUnreadReplicas;
 
     public async IAsyncEnumerable<IReadOnlyList<FilePart>> ListPartsAsync(string tree, [EnumeratorCancellation] CancellationToken stop)
     {

@@ -76,7 +76,7 @@ internal sealed class SimulatedNode : IContainerAccess
 
     /// <summary>Null: the node has no standby copy of the volume.</summary>
     internal string? ReplicaOf(string volume) =>
-        daemon.Agent.Runners.FirstOrDefault(runner => runner.Context.Name == volume)?.Context.Folder.OpenedReplica
+        daemon.Agent.Runners.FirstOrDefault(runner => runner.Context.Name == volume)?.Context.Folder.OpenedCopy
             is { Mark: not null } copy ? copy.Folder.Data : null;
 
     internal bool Writes(string volume) => host.Running.Any(task => mounts[task.Value].Contains(volume) && !shim.IsFrozen(task.Value));

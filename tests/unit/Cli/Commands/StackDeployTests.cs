@@ -155,7 +155,7 @@ public sealed class StackDeployTests
             TaskTemplate = new() { ContainerSpec = new() { Image = $"web:1@sha256:{new string(digit, 64)}", Env = ["A=1", env] } },
         };
         var settings = new ServiceDiff(_ => null).Between(Web('a', "B=2"), Web('b', "C=3"));
-        var preview = new StackPreview
+        var preview = new StackDryRun
         {
             Changes = [new("network", "hello_back", "n", StackAction.Created), new("service", "hello_web", "s", StackAction.Updated)],
             Plan = new() { Changes = [new("service", "hello_web", StackAction.Updated) { Settings = settings }] },

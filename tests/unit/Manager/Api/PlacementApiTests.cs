@@ -24,7 +24,7 @@ public sealed class PlacementApiTests : AppliedApiScene
     [Fact]
     public async Task A_rebalancing_makes_the_moves_of_its_preview_or_none()
     {
-        var preview = await GetAsync<RebalancePreview>("/orch/rebalance/preview?service=web&service=agent");
+        var preview = await GetAsync<RebalanceDryRun>("/orch/rebalance/preview?service=web&service=agent");
         Assert.Equal((2, "agent"), (preview.Moves.Count, Assert.Single(preview.Stays).ServiceName));
         Assert.Contains("has changed", await RefusalAsync("POST", "/orch/rebalance", """{"Digest":"other"}"""), StringComparison.Ordinal);
         Assert.Empty((await GetAsync<RebalanceRun>("/orch/rebalance")).Moves);

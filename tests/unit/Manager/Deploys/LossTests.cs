@@ -277,7 +277,7 @@ public sealed class LossTests
         var history = await scene.Users.AdminAsync("GET", "/orch/stacks/shop/history");
 
         Assert.Equal(
-            ["environment.TOKEN  hunter2", "volumes.data.x-orch.every 5s 9s"], Lines(ModelJson.Read<StackPreview>(preview.Bytes).Plan!.Changes));
+            ["environment.TOKEN  hunter2", "volumes.data.x-orch.every 5s 9s"], Lines(ModelJson.Read<StackDryRun>(preview.Bytes).Plan!.Changes));
         Assert.Equal(["environment.TOKEN  ", "volumes.data.x-orch.every 5s 9s"], Lines(reply.Plan!.Changes));
         Assert.Equal(Lines(reply.Plan.Changes), Lines(ModelJson.Read<IReadOnlyList<HistoryEntry>>(history.Bytes)[^1].Changes));
         Assert.Equal(string.Join(", ", keys), scene.State.Audit.Records.Last(record => record.Name == "shop_db").Keys);

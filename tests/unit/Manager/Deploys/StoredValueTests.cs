@@ -24,7 +24,7 @@ public sealed class StoredValueTests
         await scene.StoreAsync($"PASSWORD={next}", $"HOST={next}.example");
 
         var call = await scene.Files.SendAsync(null, "POST", "/orch/stacks/shop/preview?plan=1", scene.Read(Release(2)));
-        var changes = ModelJson.Read<StackPreview>(call.Bytes).Plan! with { Losses = [] };
+        var changes = ModelJson.Read<StackDryRun>(call.Bytes).Plan! with { Losses = [] };
         await scene.DeployAsync(Release(2));
         await scene.StoreAsync("PASSWORD=third", "HOST=third.example");
 
@@ -45,7 +45,7 @@ public sealed class StoredValueTests
 
         var call = await scene.Files.SendAsync(null, "POST", "/orch/stacks/shop/preview", scene.Read(Release(1)) with { Inputs = null });
 
-        Assert.DoesNotMatch("-password", Encoding.UTF8.GetString(ModelJson.Write(ModelJson.Read<StackPreview>(call.Bytes).Plan!)));
+        Assert.DoesNotMatch("-password", Encoding.UTF8.GetString(ModelJson.Write(ModelJson.Read<StackDryRun>(call.Bytes).Plan!)));
     }
 
     [Fact]

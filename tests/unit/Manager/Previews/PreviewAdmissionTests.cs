@@ -168,7 +168,7 @@ public sealed class PreviewAdmissionTests
                 new StatedSource($"/app/{path}") { Place = $"./{path}", Entry = CheckoutEntry.Folder, Settings = settings });
             var before = GC.GetAllocatedBytesForCurrentThread();
             var resolved = new MountResolver("pr-1", spec with { Paths = new() { Sources = sources } }, new()).Resolve([]);
-            Assert.Equal(count, resolved.Preview.Folders.Count(folder => folder.Record.Volume is not null));
+            Assert.Equal(count, resolved.DryRun.Folders.Count(folder => folder.Record.Volume is not null));
             return GC.GetAllocatedBytesForCurrentThread() - before;
         }
     }

@@ -85,7 +85,7 @@ internal sealed class PlacementScene
 
     internal void Heal(int node) => Do(new RegisterNode(Id(node), State.Nodes[Id(node)].Description!, "") { At = Scene.Now });
 
-    internal RebalancePreview Preview(bool withData = false) =>
+    internal RebalanceDryRun Preview(bool withData = false) =>
         RebalancePlan.Plan(State, new() { WithData = withData }, Scene.Now, Scene.Ids);
 
     internal void Begin(bool withData = false) =>

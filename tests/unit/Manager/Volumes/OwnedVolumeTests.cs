@@ -116,7 +116,7 @@ public sealed class OwnedVolumeTests : VolumeScene
         Begin(VolumeDataMode.Follow);
         Move(Second);
         Move(First);
-        Assert.Equal(new() { Node = Second, Epoch = 1, Kind = FormerCopyKind.Replica }, Volume.FormerCopies.Single());
+        Assert.Equal(new() { Node = Second, Epoch = 1, Kind = FormerCopyKind.Received }, Volume.FormerCopies.Single());
     }
 
     [Fact]
@@ -149,7 +149,7 @@ public sealed class OwnedVolumeTests : VolumeScene
         Restore();
         Assert.Contains(
             Volume.FormerCopies,
-            copy => copy is { Epoch: 1, Kind: FormerCopyKind.Replica } && (copy.Node, copy.CoveredBy) == (standby, First));
+            copy => copy is { Epoch: 1, Kind: FormerCopyKind.Received } && (copy.Node, copy.CoveredBy) == (standby, First));
         Lose();
         Assert.Contains(Volume.FormerCopies, copy => copy.Node == standby && copy is { Kind: FormerCopyKind.Diverged, CoveredBy: null });
     }

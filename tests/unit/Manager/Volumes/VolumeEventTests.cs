@@ -35,7 +35,7 @@ public sealed class VolumeEventTests : VolumeScene
     public async Task A_failover_and_a_repair_have_events()
     {
         Begin(null, copies: 1);
-        var repair = new ReplicaRepair { Node = Second, At = Scene.Now };
+        var repair = new CopyRepair { Node = Second, At = Scene.Now };
         Scene.Report(Volume, Volume.Status with { Standbys = [new() { Node = Second, Epoch = 1 }], Repair = repair });
         Lose();
         var events = await EventsAsync();

@@ -116,11 +116,11 @@ public sealed class OwnedStoreTests : IDisposable
     public async Task A_part_of_a_copy_can_be_kept_as_a_volume()
     {
         var folder = store.OwnedFolderOf("data");
-        Assert.False(folder.Replica.HasFiles);
-        await File.WriteAllTextAsync(Path.Combine(Directory.CreateDirectory(folder.Replica.Folder.Data).FullName, "file"), "part", None);
-        Assert.True(folder.Replica is { HasFiles: true, Mark: null });
+        Assert.False(folder.ReceivedCopy.HasFiles);
+        await File.WriteAllTextAsync(Path.Combine(Directory.CreateDirectory(folder.ReceivedCopy.Folder.Data).FullName, "file"), "part", None);
+        Assert.True(folder.ReceivedCopy is { HasFiles: true, Mark: null });
         var kept = new StoredVolume { Name = "data", Created = default, Kept = Diverged };
-        folder.StageReplica(kept);
+        folder.StageReceived(kept);
         Assert.Equal("part", Read(await store.KeepCopyAsync(folder.Staging, kept, Diverged)));
     }
 
@@ -212,7 +212,7 @@ public sealed class OwnedStoreTests : IDisposable
     public async Task An_internal_copy_is_listed_and_is_removed_only_when_no_role_needs_it()
     {
         var (folder, copies) = (store.OwnedFolderOf("data"), store.InternalCopies);
-        Directory.CreateDirectory(folder.Replica.Folder.Data);
+        Directory.CreateDirectory(folder.ReceivedCopy.Folder.Data);
         Directory.CreateDirectory(Path.Combine(folder.CreateWork(), "snapshot"));
         store.Guards["data"] = new Guard { HasBackups = true };
         Assert.Equal([("data@replica", true), ("data@backup-base", true)], copies.List().Select(copy => (copy.Name, copy.IsInUse)));

@@ -12,7 +12,7 @@ namespace Orchestrator.Worker.Images.ClusterRegistry.Mirrors;
 /// Fetches images from mirrored registries. What a client asks for is sent on while it arrives, and the whole image becomes part of the
 /// cluster's registry, as if somebody had pushed it.
 /// </summary>
-internal sealed class MirrorFetcher(Registries registries, ReplicaStore content, BlobReplicator copies, RegistryDependencies parts)
+internal sealed class MirrorFetcher(Registries registries, CopyStore content, BlobReplicator copies, RegistryDependencies parts)
 {
     /// <summary>The maximum number of blobs that are fetched at the same time.</summary>
     private const int MaxConcurrent = 4;

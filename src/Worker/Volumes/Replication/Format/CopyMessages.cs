@@ -38,11 +38,11 @@ internal sealed record CopyProposal(CopyMark Mark, bool CanFreeze, bool IsBefore
 
 /// <summary>The receiver's first message: the tree that it has, and its free space.</summary>
 /// <param name="Kind">The kind of copy that the sender must make.</param>
-/// <param name="IsComplete">The replica has a mark.</param>
-internal sealed record ReplicaOffer(
+/// <param name="IsComplete">The received copy has a mark.</param>
+internal sealed record CopyOffer(
     CopyKind Kind, long Key, UInt128 Digest, long Bytes, bool IsComplete, bool IsDamaged, long AvailableBytes, long AvailableInodes)
 {
-    internal static ReplicaOffer Read(ChunkReader input) => new(
+    internal static CopyOffer Read(ChunkReader input) => new(
         (CopyKind)input.ReadNumber((long)CopyKind.Final), input.ReadNumber(), input.ReadHash(), input.ReadNumber(long.MaxValue),
         input.ReadFlag(), input.ReadFlag(), input.ReadNumber(long.MaxValue), input.ReadNumber(long.MaxValue));
 
@@ -61,7 +61,7 @@ internal sealed record ReplicaOffer(
 
 /// <summary>Follows each pass: the digest and the size of the tree that the sender has read.</summary>
 /// <param name="SnapshotTime">Set after the last pass, which the receiver is to commit.</param>
-/// <param name="Now">The sender's time. A replica has no clock.</param>
+/// <param name="Now">The sender's time. A received copy has no clock.</param>
 internal sealed record PassTrailer(UInt128 Digest, long Bytes, DateTimeOffset? SnapshotTime, DateTimeOffset Now)
 {
     internal static PassTrailer Read(ChunkReader input) =>

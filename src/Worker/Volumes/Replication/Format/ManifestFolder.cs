@@ -4,8 +4,10 @@ using Orchestrator.Linux;
 
 namespace Orchestrator.Worker.Volumes.Replication.Format;
 
-/// <summary>The manifests of one replica, named by their digests. The folder may also have those of other replicas.</summary>
-/// <param name="key">The replica's random seed of all hashes. Containers do not know it, and so cannot prepare colliding blocks.</param>
+/// <summary>The manifests of one received copy, named by their digests. The folder may also have those of other received copies.</summary>
+/// <param name="key">
+/// The received copy's random seed of all hashes. Containers do not know it, and so cannot prepare colliding blocks.
+/// </param>
 internal sealed class ManifestFolder(string folder, long key)
 {
     internal const string StampSuffix = ".stamps", OutlineSuffix = ".outline";
@@ -47,7 +49,7 @@ internal sealed class ManifestFolder(string folder, long key)
         return Open(digest);
     }
 
-    /// <summary>Deletes the replica's other manifests.</summary>
+    /// <summary>Deletes the received copy's other manifests.</summary>
     internal void Retain(UInt128? digest)
     {
         foreach (var path in IsReadOnly ? [] : Directory.GetFiles(folder, $"{key:x16}-*"))

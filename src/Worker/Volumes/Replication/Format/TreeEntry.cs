@@ -4,8 +4,8 @@ using Orchestrator.Shared.Streams;
 namespace Orchestrator.Worker.Volumes.Replication.Format;
 
 /// <summary>
-/// One name in a tree, with all that a replica must reproduce except the content. Trees are always listed in one order: a directory, then
-/// its entries by their ordinal names. In that order the depth and the name identify an entry, so no path is stored.
+/// One name in a tree, with all that a received copy must reproduce except the content. Trees are always listed in one order: a directory,
+/// then its entries by their ordinal names. In that order the depth and the name identify an entry, so no path is stored.
 /// </summary>
 /// <param name="Depth">The root has depth 0 and an empty name.</param>
 internal sealed record TreeEntry(int Depth, string Name, FileKind Kind)

@@ -23,6 +23,6 @@ internal enum ScanMode
     /// <summary>The tree is a btrfs snapshot of the data.</summary>
     Snapshot,
 
-    /// <summary>A replica is compared with its own manifest. A file with the right length and time is not read.</summary>
+    /// <summary>A received copy is compared with its own manifest. A file with the right length and time is not read.</summary>
     Verify,
 }

@@ -15,7 +15,7 @@ internal sealed class TreeDiff(TreeManifest? basis, ManifestFolder manifests, IC
     private readonly BlockHasher hasher = new(manifests.Key);
     private readonly MovedFiles moved = new(basis, changes);
 
-    /// <summary>The shared files that get a new inode in the replica, so that their other names must be linked again.</summary>
+    /// <summary>The shared files that get a new inode in the received copy, so that their other names must be linked again.</summary>
     private readonly InodeTable replaced = new(scratch);
 
     /// <summary>The directories above the current entry. The sink knows the first <see cref="announced"/> of them.</summary>

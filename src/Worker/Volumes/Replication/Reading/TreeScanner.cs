@@ -200,7 +200,7 @@ internal sealed class TreeScanner(string root, string scratch, ScanMode mode, Ti
         return new(entry, stamp, status.Accessed, status.DataBytes, isShared, content);
     }
 
-    /// <summary>A replica's files are recognized without their inodes, so none of them may count as renamed.</summary>
+    /// <summary>A received copy's files are recognized without their inodes, so none of them may count as renamed.</summary>
     private ulong InodeOf(in InodeStatus status) => status.Device == device && mode != ScanMode.Verify ? status.Inode : 0;
 
     private bool IsSettled(in InodeStatus status) => status.Changed < Now - (settling.Ticks * TimeSpan.NanosecondsPerTick);

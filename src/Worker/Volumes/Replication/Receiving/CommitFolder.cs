@@ -3,16 +3,16 @@ using Orchestrator.Linux;
 namespace Orchestrator.Worker.Volumes.Replication.Receiving;
 
 /// <summary>
-/// Commits the updates of several replicas at once. Their next records are written into one directory, whose rename is the commit. Each
-/// replica then moves its record into place, at the latest when it is opened after a crash.
+/// Commits the updates of several received copies at once. Their next records are written into one directory, whose rename is the commit.
+/// Each received copy then moves its record into place, at the latest when it is opened after a crash.
 /// </summary>
-/// <param name="root">Shared by the replicas, and on their file system.</param>
+/// <param name="root">Shared by the received copies, and on their file system.</param>
 internal sealed class CommitFolder(string root)
 {
     private const string PendingSuffix = ".pending";
 
-    /// <param name="step">See <see cref="ReplicaFolder.Step"/>.</param>
-    internal void Commit(IEnumerable<ReplicaRecord> records, Action? step)
+    /// <param name="step">See <see cref="CopyFolder.Step"/>.</param>
+    internal void Commit(IEnumerable<CopyRecord> records, Action? step)
     {
         var committed = Path.Combine(DirectoryStack.CreatePrivate(root), Guid.NewGuid().ToString("N"));
         FileOps.SyncDirectory(Path.GetDirectoryName(root)!);
@@ -27,16 +27,16 @@ internal sealed class CommitFolder(string root)
         step?.Invoke();
     }
 
-    /// <summary>Moves a replica's committed record to its place, and deletes one without a commit.</summary>
+    /// <summary>Moves a received copy's committed record to its place, and deletes one without a commit.</summary>
     /// <param name="replaced">Gets the record as soon as it is in place.</param>
-    internal void Take(long key, string destination, Action<ReplicaRecord> replaced)
+    internal void Take(long key, string destination, Action<CopyRecord> replaced)
     {
         foreach (var directory in Directory.Exists(root) ? Directory.GetDirectories(root) : [])
         {
             var path = Path.Combine(directory, NameOf(key));
-            if (ReplicaRecord.Read(path) is not { } record)
+            if (CopyRecord.Read(path) is not { } record)
                 continue;
-            // No replica may act on a commit that a power cut can undo for the others.
+            // No received copy may act on a commit that a power cut can undo for the others.
             FileOps.SyncDirectory(root);
             using var source = FileSystems.OpenDirectory(directory);
             if (directory.EndsWith(PendingSuffix, StringComparison.Ordinal))
@@ -66,7 +66,7 @@ internal sealed class CommitFolder(string root)
         }
         catch (LinuxException e) when (e.Errno is Errno.ENOTEMPTY or Errno.ENOENT)
         {
-            // The replica that takes the last record removes it.
+            // The received copy that takes the last record removes it.
         }
     }
 }

@@ -4,11 +4,13 @@ using Orchestrator.Worker.Volumes.Replication.Format;
 
 namespace Orchestrator.Worker.Volumes.Replication.Receiving;
 
-/// <summary>The receiver's side of one copy. It writes redo logs if the replica holds an instant, and otherwise the data itself.</summary>
-internal sealed class ReceiveSession(ReplicaFolder folder, CopyChannel channel, Func<CopyMark, bool> admits, CancellationToken cancel)
+/// <summary>
+/// The receiver's side of one copy. It writes redo logs if the received copy holds an instant, and otherwise the data itself.
+/// </summary>
+internal sealed class ReceiveSession(CopyFolder folder, CopyChannel channel, Func<CopyMark, bool> admits, CancellationToken cancel)
     : IDisposable
 {
-    /// <summary>A copy before a move, after so long without one, first has every block of the replica read.</summary>
+    /// <summary>A copy before a move, after so long without one, first has every block of the received copy read.</summary>
     private static readonly TimeSpan ScrubInterval = TimeSpan.FromHours(1);
 
     private readonly SpaceGuard space = new(folder.Root) { Spare = folder.Spare };
@@ -17,10 +19,12 @@ internal sealed class ReceiveSession(ReplicaFolder folder, CopyChannel channel, 
     private int passes;
     private long loggedBytes, loggedInodes;
 
-    /// <summary>False for a replica whose former instant has no value.</summary>
+    /// <summary>False for a received copy whose former instant has no value.</summary>
     internal bool KeepsSnapshot { get; init; } = true;
 
-    /// <summary>Commits <see cref="ReplicaFolder.Prepared"/> with the updates of other replicas. Null: this one commits alone.</summary>
+    /// <summary>
+    /// Commits <see cref="CopyFolder.Prepared"/> with the updates of other received copies. Null: this one commits alone.
+    /// </summary>
     internal Func<Task>? CommitGroup { get; init; }
 
     internal void Run()
@@ -70,7 +74,7 @@ internal sealed class ReceiveSession(ReplicaFolder folder, CopyChannel channel, 
         var isNew = !Directory.Exists(folder.Data);
         if (isNew)
         {
-            folder.Save(ReplicaRecord.Create());
+            folder.Save(CopyRecord.Create());
             DirectoryStack.CreatePrivate(folder.Data);
         }
 
@@ -81,7 +85,7 @@ internal sealed class ReceiveSession(ReplicaFolder folder, CopyChannel channel, 
         // After an interrupted copy, blocks may be only in memory.
         if (record.Digest is null && !isNew)
             FileOps.SyncFileSystem(folder.Data);
-        (manifest, var bytes) = ReplicaCheck.ReadAll(folder, cancel);
+        (manifest, var bytes) = CopyCheck.ReadAll(folder, cancel);
         if (record.Digest is not null && record.Digest != manifest.Digest)
             record = record with { Damage = "some of its files" };
         Save(record with { Digest = manifest.Digest, Bytes = bytes, LastPreCopy = needsScrub ? asked.SnapshotTime : record.LastPreCopy });
@@ -91,7 +95,7 @@ internal sealed class ReceiveSession(ReplicaFolder folder, CopyChannel channel, 
     {
         var record = folder.Record;
         var available = space.AvailableBytes + (record.Mark is null ? folder.Spare.Measure() : 0); // only a first copy is checked by it
-        new ReplicaOffer(kind, record.Key, manifest!.Digest, record.Bytes, record.Mark is not null, isDamaged, available,
+        new CopyOffer(kind, record.Key, manifest!.Digest, record.Bytes, record.Mark is not null, isDamaged, available,
             space.AvailableInodes).Write(channel.Writer);
         channel.Writer.Flush();
         if (!channel.Reader.ReadFlag())
@@ -157,7 +161,7 @@ internal sealed class ReceiveSession(ReplicaFolder folder, CopyChannel channel, 
                 return;
         }
 
-        if (kind == CopyKind.Final && ReplicaCheck.FindDifference(folder, manifest!, cancel) is { } path)
+        if (kind == CopyKind.Final && CopyCheck.FindDifference(folder, manifest!, cancel) is { } path)
         {
             folder.Save(folder.Record with { Digest = null, Damage = ReplicationException.Printable(path) });
             throw new InvalidDataException($"{path} in {folder.Data} is not as it was sent");
@@ -171,8 +175,8 @@ internal sealed class ReceiveSession(ReplicaFolder folder, CopyChannel channel, 
             Publish(record);
     }
 
-    /// <summary>Gives the replica its next instant. Each copy calls it once.</summary>
-    private void Publish(ReplicaRecord record)
+    /// <summary>Gives the received copy its next instant. Each copy calls it once.</summary>
+    private void Publish(CopyRecord record)
     {
         if (CommitGroup is null)
         {
@@ -196,7 +200,7 @@ internal sealed class ReceiveSession(ReplicaFolder folder, CopyChannel channel, 
         Admit(asked);
     }
 
-    private void Save(ReplicaRecord record)
+    private void Save(CopyRecord record)
     {
         manifest!.Sync();
         folder.Save(record);

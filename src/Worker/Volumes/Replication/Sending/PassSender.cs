@@ -6,7 +6,7 @@ using Orchestrator.Worker.Volumes.Replication.Tracking;
 namespace Orchestrator.Worker.Volumes.Replication.Sending;
 
 /// <summary>Sends the passes of one copy. Each is the difference from the tree that the one before has left.</summary>
-/// <param name="basis">The replica's manifest, which this object takes over.</param>
+/// <param name="basis">The received copy's manifest, which this object takes over.</param>
 internal sealed class PassSender(
     SourceVolume volume, ManifestFolder manifests, TreeManifest basis, ChunkWriter output, CancellationToken cancel) : IDisposable
 {
@@ -38,7 +38,7 @@ internal sealed class PassSender(
     internal TimeSpan Frozen { get; private set; }
 
     /// <summary>Sends the passes for a kind of copy, and returns the copy's instant.</summary>
-    /// <param name="isRecent">The replica is complete and its stamps are known, so few files are expected to need reading.</param>
+    /// <param name="isRecent">The received copy is complete and its stamps are known, so few files are expected to need reading.</param>
     internal DateTimeOffset Send(CopyKind kind, bool isRecent)
     {
         var instant = Request.StoppedAt ?? volume.Time.GetUtcNow();
@@ -53,7 +53,7 @@ internal sealed class PassSender(
         return instant;
     }
 
-    /// <summary>Call it when the replica has the copy. The next one starts from its last pass.</summary>
+    /// <summary>Call it when the received copy has the copy. The next one starts from its last pass.</summary>
     internal void Commit()
     {
         manifests.Retain(Digest);

@@ -16,7 +16,7 @@ internal sealed class SendSession(SourceVolume volume, CopyChannel channel, Acti
     private readonly Channel<bool> finishedPasses = Channel.CreateBounded<bool>(1);
     private Task commit = Task.CompletedTask;
     private ManifestFolder? manifests;
-    private ReplicaOffer? offered;
+    private CopyOffer? offered;
     private long reported = -ProgressInterval, expected;
 
     internal static CopyResult Run(
@@ -46,7 +46,7 @@ internal sealed class SendSession(SourceVolume volume, CopyChannel channel, Acti
         var asked = new CopyMark(request.VolumeId, request.Epoch, request.Sequence, request.Kind, volume.Time.GetUtcNow());
         new CopyProposal(asked, volume.Freeze.IsAllowed, request.IsBeforeMove).Write(channel.Writer);
         channel.Writer.Flush();
-        var offer = offered = ReplicaOffer.Read(channel.Reader);
+        var offer = offered = CopyOffer.Read(channel.Reader);
         manifests = volume.OpenManifests(offer.Key);
         manifests.Retain(offer.Digest);
         var cached = manifests.Find(offer.Digest);
@@ -85,7 +85,7 @@ internal sealed class SendSession(SourceVolume volume, CopyChannel channel, Acti
     }
 
     /// <summary>Refuses a first copy that cannot fit, before any data is sent.</summary>
-    private long Measure(ReplicaOffer offer)
+    private long Measure(CopyOffer offer)
     {
         var (bytes, inodes) = TreeWalker.Measure(volume.Data, volume.Scratch, stop.Token);
         if (bytes - offer.Bytes > offer.AvailableBytes)
@@ -120,8 +120,8 @@ internal sealed class SendSession(SourceVolume volume, CopyChannel channel, Acti
     }
 
     /// <summary>
-    /// An update needs space beside the replica, so a disk can hold the volume and still be too small. The next disk must have more than
-    /// this one had, or the copy would go back and forth between the two.
+    /// An update needs space beside the received copy, so a disk can hold the volume and still be too small. The next disk must have more
+    /// than this one had, or the copy would go back and forth between the two.
     /// </summary>
     private StandbySpace FindNeeds(long bytes, long inodes)
     {

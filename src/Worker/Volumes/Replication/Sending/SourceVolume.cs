@@ -11,7 +11,7 @@ internal sealed class SourceVolume(string data, string work, WriterFreeze freeze
 {
     private const string ManifestsPrefix = "manifests-";
 
-    /// <summary>The manifests of a replica that got no copy for so long are deleted.</summary>
+    /// <summary>The manifests of a received copy that got no copy for so long are deleted.</summary>
     private static readonly TimeSpan ManifestLifetime = TimeSpan.FromDays(8);
 
     private readonly Lock gate = new();
@@ -73,8 +73,8 @@ internal sealed class SourceVolume(string data, string work, WriterFreeze freeze
     }
 
     /// <summary>
-    /// The cached manifests of a replica. They hold for one boot: they are never synced, and a power cut can leave a file with new data and
-    /// its former ctime.
+    /// The cached manifests of a received copy. They hold for one boot: they are never synced, and a power cut can leave a file with new
+    /// data and its former ctime.
     /// </summary>
     internal ManifestFolder OpenManifests(long key)
     {

@@ -14,7 +14,7 @@ internal sealed class SubvolumeSnapshot : IDisposable
     private readonly SafeFileHandle data, work;
     private readonly string name;
 
-    /// <param name="key">The replica's key. The next copy to that replica deletes a snapshot that a crash has left.</param>
+    /// <param name="key">The received copy's key. The next copy to that received copy deletes a snapshot that a crash has left.</param>
     internal SubvolumeSnapshot(SourceVolume volume, long key)
     {
         (this.volume, name) = (volume, $"instant-{key:x16}");

@@ -1,6 +1,6 @@
 namespace Orchestrator.Worker.Volumes.Replication.Tracking;
 
-/// <summary>The logs of one copy: that of the replica's committed manifest, and that of the last pass.</summary>
+/// <summary>The logs of one copy: that of the received copy's committed manifest, and that of the last pass.</summary>
 internal sealed class CopyWrites : IDisposable
 {
     /// <summary>After a move no check can repair a missed write, so a copy before it reads everything, unless one has lately.</summary>
@@ -8,9 +8,9 @@ internal sealed class CopyWrites : IDisposable
 
     private readonly VolumeWrites volume;
     private readonly long key;
-    private ReplicaLog? committed, current;
+    private CopyLog? committed, current;
 
-    /// <param name="key">The replica's key.</param>
+    /// <param name="key">The received copy's key.</param>
     internal CopyWrites(VolumeWrites volume, long key)
     {
         (this.volume, this.key) = (volume, key);
@@ -42,7 +42,7 @@ internal sealed class CopyWrites : IDisposable
         Replace(scan.TakeLog() is { } log ? new(log, now, isFull ? volume.Now : current!.ReadAt) : null);
     }
 
-    /// <summary>Call it when the replica has the copy, and the manifests before the last one are deleted.</summary>
+    /// <summary>Call it when the received copy has the copy, and the manifests before the last one are deleted.</summary>
     internal void Commit()
     {
         if (committed != current)
@@ -57,7 +57,7 @@ internal sealed class CopyWrites : IDisposable
             volume.Keep(key, committed);
     }
 
-    private void Replace(ReplicaLog? next)
+    private void Replace(CopyLog? next)
     {
         if (current != committed)
             current?.Log.Dispose();

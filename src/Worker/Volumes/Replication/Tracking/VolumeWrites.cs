@@ -1,18 +1,18 @@
 namespace Orchestrator.Worker.Volumes.Replication.Tracking;
 
-/// <summary>A replica's log, which holds for the manifest of its last copy and for every later one.</summary>
+/// <summary>A received copy's log, which holds for the manifest of its last copy and for every later one.</summary>
 /// <param name="CheckedUntil">The time up to which <see cref="CheckPlan"/> has been followed.</param>
 /// <param name="ReadAt">The time of the last scan that relied on no log.</param>
-internal sealed record ReplicaLog(WriteLog Log, TimeSpan CheckedUntil, TimeSpan ReadAt);
+internal sealed record CopyLog(WriteLog Log, TimeSpan CheckedUntil, TimeSpan ReadAt);
 
-/// <summary>Keeps the logs of one volume's replicas from copy to copy. Thread-safe.</summary>
+/// <summary>Keeps the logs of one volume's received copies from copy to copy. Thread-safe.</summary>
 internal sealed class VolumeWrites(WriteTracker tracker, TimeProvider time)
 {
-    /// <summary>The sender does not learn that a replica is gone, so the log that was used least recently makes way.</summary>
+    /// <summary>The sender does not learn that a received copy is gone, so the log that was used least recently makes way.</summary>
     private const int MaxReplicas = 12;
 
     private readonly Lock gate = new();
-    private readonly List<(long Key, ReplicaLog Kept)> replicas = [];
+    private readonly List<(long Key, CopyLog Kept)> replicas = [];
     private readonly long created = time.GetTimestamp();
     private volatile bool isDistrusted;
     private volatile string? failure;
@@ -64,17 +64,17 @@ internal sealed class VolumeWrites(WriteTracker tracker, TimeProvider time)
     }
 
     /// <summary>The caller owns the log until it calls <see cref="Keep"/>.</summary>
-    internal ReplicaLog? Take(long key)
+    internal CopyLog? Take(long key)
     {
         lock (gate)
         {
-            var (_, kept) = replicas.Find(replica => replica.Key == key);
-            replicas.RemoveAll(replica => replica.Key == key);
+            var (_, kept) = replicas.Find(received => received.Key == key);
+            replicas.RemoveAll(received => received.Key == key);
             return kept;
         }
     }
 
-    internal void Keep(long key, ReplicaLog log)
+    internal void Keep(long key, CopyLog log)
     {
         lock (gate)
         {
@@ -84,7 +84,7 @@ internal sealed class VolumeWrites(WriteTracker tracker, TimeProvider time)
         }
     }
 
-    /// <summary>Ends the use of logs, so that every replica's next pass reads all files for which it has relied on one.</summary>
+    /// <summary>Ends the use of logs, so that every received copy's next pass reads all files for which it has relied on one.</summary>
     internal void Distrust(string path)
     {
         lock (gate)

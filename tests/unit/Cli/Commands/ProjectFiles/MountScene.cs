@@ -38,7 +38,7 @@ public abstract class MountScene : IAsyncLifetime
         images = await FileImageScene.OpenAsync();
         engine = await FakeEngine.StartAsync();
         engine.On("GET /orch/stacks/app/mounts", (http, _) => ReplyAsync(http, ListMounts()))
-            .On("POST /orch/stacks/app/mounts", (http, body) => ReplyAsync(http, Resolve(body).Preview))
+            .On("POST /orch/stacks/app/mounts", (http, body) => ReplyAsync(http, Resolve(body).DryRun))
             .On("POST /orch/stacks/app/paths", (http, _) => ReplyAsync<IReadOnlyList<PathReport>>(http, Nodes))
             .On("GET /orch/stacks/app/files", async (http, _) =>
                 await ReplyAsync(http, await images.Files.ReadManifestAsync(http.Request.Query["image"]!, "app", http.RequestAborted)))
@@ -49,7 +49,7 @@ public abstract class MountScene : IAsyncLifetime
             .On("PUT /orch/stacks/app", (http, body) =>
             {
                 var resolved = Resolve(body);
-                if (resolved.Preview.Problems is [_, ..] problems)
+                if (resolved.DryRun.Problems is [_, ..] problems)
                 {
                     http.Response.StatusCode = 400;
                     var reply = new ProblemsReply { Message = "refused", Problems = [.. problems.Select(text => new Problem("", text))] };

@@ -86,8 +86,8 @@ public sealed class AncestryPlanTests
         return AncestryPlan.FindNewer(new(Other, new() { Volume = record }), owner, new(), []).Count > 0;
     }
 
-    private static bool Supersedes(IReadOnlyList<VolumeAncestor> sent, CopyMark replica, ulong unrecorded = 0) => AncestryPlan.Supersedes(
-        new("data", "id", 1) { LastSent = AncestryPlan.LastSent(sent, new(1, unrecorded, At(800)), Standby) }, Standby, replica);
+    private static bool Supersedes(IReadOnlyList<VolumeAncestor> sent, CopyMark received, ulong unrecorded = 0) => AncestryPlan.Supersedes(
+        new("data", "id", 1) { LastSent = AncestryPlan.LastSent(sent, new(1, unrecorded, At(800)), Standby) }, Standby, received);
 
     private static VolumeAncestor Sent(NodeId node, ulong sequence, int second) => new(1, sequence, At(second)) { Node = node };
 

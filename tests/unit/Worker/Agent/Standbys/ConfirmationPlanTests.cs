@@ -36,16 +36,16 @@ public sealed class ConfirmationPlanTests
     [InlineData(6, false)]
     public void A_replica_is_covered_only_by_data_that_has_sent_it(ulong sequence, bool isCovered)
     {
-        var replica = new RedundantCopy("data@replica", 3, Primary) { Mark = new("id", 3, sequence, CopyKind.Snapshot, Now) };
-        Assert.Equal(isCovered, IsCovered(replica, Active));
+        var received = new RedundantCopy("data@replica", 3, Primary) { Mark = new("id", 3, sequence, CopyKind.Snapshot, Now) };
+        Assert.Equal(isCovered, IsCovered(received, Active));
     }
 
     [Fact]
     public void A_replica_of_replaced_data_is_covered_only_by_the_kept_copy_of_that_data()
     {
-        var replica = new RedundantCopy("data@replica", 2, Primary) { KeptAs = "data.diverged-2" };
-        Assert.True(IsCovered(replica, active: null, "data.diverged-2"));
-        Assert.False(IsCovered(replica, Active, "data.diverged-1"));
+        var received = new RedundantCopy("data@replica", 2, Primary) { KeptAs = "data.diverged-2" };
+        Assert.True(IsCovered(received, active: null, "data.diverged-2"));
+        Assert.False(IsCovered(received, Active, "data.diverged-1"));
     }
 
     [Fact]

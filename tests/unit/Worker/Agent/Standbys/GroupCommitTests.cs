@@ -5,7 +5,7 @@ using Orchestrator.Worker.Volumes.Replication;
 
 namespace Orchestrator.Tests.Unit.Worker.Agent.Standbys;
 
-/// <summary>Two real senders and replicas with one freeze and one commit.</summary>
+/// <summary>Two real senders and received copies with one freeze and one commit.</summary>
 public sealed class GroupCommitTests
 {
     [Theory]
@@ -21,10 +21,10 @@ public sealed class GroupCommitTests
             using var group = new Group();
             await group.SendAsync("former", CopyKind.Snapshot);
             var left = step;
-            group.Copies[victim].Replica.Folder.Step = () => _ = left-- > 0 ? 0 : throw new OperationCanceledException();
+            group.Copies[victim].ReceivedCopy.Folder.Step = () => _ = left-- > 0 ? 0 : throw new OperationCanceledException();
             isDone = await Record.ExceptionAsync(() => group.SendAsync("new", kind)) is null;
             Assert.Equal(left >= 0, isDone);
-            group.Copies[victim].Replica.Folder.Step = null;
+            group.Copies[victim].ReceivedCopy.Folder.Step = null;
             if (!isDone)
                 seen.Add(group.Reopen());
             await group.SendAsync("next", kind);
@@ -43,9 +43,9 @@ public sealed class GroupCommitTests
         var commit = new GroupBarrier(2);
         await group.SendAsync("new", CopyKind.Snapshot, () => commit.ArriveAsync(async () =>
         {
-            group.Copies[0].Replica.Folder.Step = () => images.Add(group.OpenImage());
-            await Replica.CommitAsync([.. group.Copies.Select(copy => copy.Replica)]);
-            group.Copies[0].Replica.Folder.Step = null;
+            group.Copies[0].ReceivedCopy.Folder.Step = () => images.Add(group.OpenImage());
+            await ReceivedCopy.CommitAsync([.. group.Copies.Select(copy => copy.ReceivedCopy)]);
+            group.Copies[0].ReceivedCopy.Folder.Step = null;
         }, CancellationToken.None));
 
         Assert.Equal(["former former", "former former", "new new"], images);
@@ -135,7 +135,7 @@ public sealed class GroupCommitTests
             {
                 copy.Write("file", content);
                 copy.Join = receive => commit is null
-                    ? commits.ReceiveAsync(new("primary"), call, copy.Replica, receive, failed.Token)
+                    ? commits.ReceiveAsync(new("primary"), call, copy.ReceivedCopy, receive, failed.Token)
                     : receive(commit);
                 try
                 {
@@ -149,11 +149,11 @@ public sealed class GroupCommitTests
             }));
         }
 
-        /// <summary>Returns the content, which both replicas must share with their instant.</summary>
+        /// <summary>Returns the content, which both received copies must share with their instant.</summary>
         internal string Reopen()
         {
             Array.ForEach(Copies, copy => copy.Reopen());
-            Assert.Equal(Copies[0].Replica.Mark!.SnapshotTime, Copies[1].Replica.Mark!.SnapshotTime);
+            Assert.Equal(Copies[0].ReceivedCopy.Mark!.SnapshotTime, Copies[1].ReceivedCopy.Mark!.SnapshotTime);
             Assert.Empty(Directory.GetFileSystemEntries($"{disk.Data}/commits"));
             return Assert.Single(Copies.Select(copy => File.ReadAllText($"{copy.Copy}/file")).Distinct(StringComparer.Ordinal));
         }
@@ -163,7 +163,7 @@ public sealed class GroupCommitTests
         {
             CopyFixture.Bash(disk.Root, "rm -rf image; cp -a data image");
             return string.Join(' ', Copies.Select(copy => File.ReadAllText(
-                Replica.Open($"{disk.Root}/image/{Path.GetFileName(copy.Root)}/replica", $"{disk.Root}/image/commits").Folder.Data
+                ReceivedCopy.Open($"{disk.Root}/image/{Path.GetFileName(copy.Root)}/replica", $"{disk.Root}/image/commits").Folder.Data
                 + "/file")));
         }
 

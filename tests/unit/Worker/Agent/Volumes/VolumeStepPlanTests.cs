@@ -24,15 +24,15 @@ public sealed class VolumeStepPlanTests
     [InlineData(VolumeOriginKind.Failover, CopyKind.PreCopy, 2, false)]
     public void An_epoch_begins_only_with_the_copy_that_its_origin_names(VolumeOriginKind origin, CopyKind kind, int epoch, bool begins)
     {
-        var step = VolumeStepPlan.Next(Facts(Record(Me, origin)) with { HasReplica = true, Replica = Mark((ulong)epoch, kind) });
-        Assert.Equal((begins ? VolumeStepKind.StageReplica : VolumeStepKind.Wait, begins), (step.Action, step.Error is null));
+        var step = VolumeStepPlan.Next(Facts(Record(Me, origin)) with { HasCopy = true, ReceivedCopy = Mark((ulong)epoch, kind) });
+        Assert.Equal((begins ? VolumeStepKind.StageReceived : VolumeStepKind.Wait, begins), (step.Action, step.Error is null));
     }
 
     [Fact]
     public void A_promoted_standby_waits_out_the_lease_that_it_has_granted()
     {
         var rest = TimeSpan.FromSeconds(4);
-        var facts = Facts(Record(Me, VolumeOriginKind.Failover)) with { Replica = Mark(2, CopyKind.Snapshot), Granted = rest };
+        var facts = Facts(Record(Me, VolumeOriginKind.Failover)) with { ReceivedCopy = Mark(2, CopyKind.Snapshot), Granted = rest };
         Assert.Equal(new VolumeStep(VolumeStepKind.Wait) { WakeAfter = rest }, VolumeStepPlan.Next(facts));
     }
 
@@ -125,34 +125,34 @@ public sealed class VolumeStepPlanTests
     [Fact]
     public void A_replica_is_deleted_on_the_leaders_order_and_kept_when_its_record_vanishes_or_the_primary_has_lost_the_data()
     {
-        var record = Former(FormerCopyKind.Replica);
+        var record = Former(FormerCopyKind.Received);
         var facts = Facts(record with { Status = new() { ActiveEpoch = 3 } }) with
         {
-            HasReplica = true, Replica = Mark(3, CopyKind.Snapshot),
+            HasCopy = true, ReceivedCopy = Mark(3, CopyKind.Snapshot),
         };
         var lost = Facts(record with { Status = new() { Error = "the volume has vanished" } }).Role;
-        Assert.Equal(VolumeStepKind.DeleteReplica, VolumeStepPlan.Next(facts).Action);
-        Assert.Equal(VolumeStepKind.KeepReplica, VolumeStepPlan.Next(facts with { Role = lost }).Action);
-        Assert.Equal(VolumeStepKind.KeepReplica, VolumeStepPlan.Next(facts with { Role = null }).Action);
+        Assert.Equal(VolumeStepKind.DeleteReceived, VolumeStepPlan.Next(facts).Action);
+        Assert.Equal(VolumeStepKind.KeepReceived, VolumeStepPlan.Next(facts with { Role = lost }).Action);
+        Assert.Equal(VolumeStepKind.KeepReceived, VolumeStepPlan.Next(facts with { Role = null }).Action);
     }
 
     [Theory]
-    [InlineData(FormerCopyKind.Diverged, true, nameof(VolumeStepKind.KeepReplica))]
-    [InlineData(FormerCopyKind.Diverged, false, nameof(VolumeStepKind.DeleteEmptyReplica))]
-    [InlineData(FormerCopyKind.Replica, true, nameof(VolumeStepKind.DeleteReplica))]
+    [InlineData(FormerCopyKind.Diverged, true, nameof(VolumeStepKind.KeepReceived))]
+    [InlineData(FormerCopyKind.Diverged, false, nameof(VolumeStepKind.DeleteEmptyCopy))]
+    [InlineData(FormerCopyKind.Received, true, nameof(VolumeStepKind.DeleteReceived))]
     public void A_part_of_a_copy_is_kept_if_it_may_be_all_that_is_left(FormerCopyKind order, bool hasFiles, string step)
     {
         var facts = Facts(Former(order) with { Status = new() { ActiveEpoch = 3 } });
-        Assert.Equal(step, $"{VolumeStepPlan.Next(facts with { HasReplica = true, ReplicaHasFiles = hasFiles }).Action}");
+        Assert.Equal(step, $"{VolumeStepPlan.Next(facts with { HasCopy = true, CopyHasFiles = hasFiles }).Action}");
     }
 
     /// <summary>A complete copy loses its mark too, when the disk has damaged its last update.</summary>
     [Theory]
-    [InlineData(true, nameof(VolumeStepKind.KeepReplica))]
-    [InlineData(false, nameof(VolumeStepKind.DeleteEmptyReplica))]
+    [InlineData(true, nameof(VolumeStepKind.KeepReceived))]
+    [InlineData(false, nameof(VolumeStepKind.DeleteEmptyCopy))]
     public void A_replica_without_a_mark_keeps_its_files_when_its_record_vanishes(bool hasFiles, string step)
     {
-        var facts = Facts(Former(FormerCopyKind.Replica)) with { Role = null, HasReplica = true, ReplicaHasFiles = hasFiles };
+        var facts = Facts(Former(FormerCopyKind.Received)) with { Role = null, HasCopy = true, CopyHasFiles = hasFiles };
         Assert.Equal(step, $"{VolumeStepPlan.Next(facts).Action}");
     }
 
@@ -161,15 +161,15 @@ public sealed class VolumeStepPlanTests
     {
         Assert.Equal(new(VolumeStepKind.Wait) { WakeAfter = TimeSpan.FromSeconds(30) }, Decide(minutes: 1, retrySeconds: 30));
         Assert.Equal(Other, Decide(minutes: 1, retrySeconds: 0).Redundant!.Holder);
-        Assert.Equal(VolumeStepKind.KeepReplica, Decide(minutes: 2, retrySeconds: 30).Action);
+        Assert.Equal(VolumeStepKind.KeepReceived, Decide(minutes: 2, retrySeconds: 30).Action);
 
         static VolumeStep Decide(int minutes, int retrySeconds)
         {
             var failed = new UnconfirmedCopy(TimeSpan.FromMinutes(minutes), TimeSpan.FromSeconds(retrySeconds));
-            return VolumeStepPlan.Next(Facts(Former(FormerCopyKind.Replica) with { Status = new() { ActiveEpoch = 3 } }) with
+            return VolumeStepPlan.Next(Facts(Former(FormerCopyKind.Received) with { Status = new() { ActiveEpoch = 3 } }) with
             {
-                HasReplica = true,
-                Replica = Mark(3, CopyKind.Snapshot),
+                HasCopy = true,
+                ReceivedCopy = Mark(3, CopyKind.Snapshot),
                 Unconfirmed = new Dictionary<string, UnconfirmedCopy> { ["data@replica"] = failed },
             });
         }
@@ -180,15 +180,15 @@ public sealed class VolumeStepPlanTests
     {
         var former = new FormerCopy { Node = Other, Epoch = 2, Kind = FormerCopyKind.Diverged };
         Assert.Equal(VolumeStepKind.Wait, Decide(2, former));
-        Assert.Equal(VolumeStepKind.DeleteReplica, Decide(2, former with { KeptAs = "data.diverged-2" }));
-        Assert.Equal(VolumeStepKind.KeepReplica, Decide(1, former with { KeptAs = "data.diverged-2" }));
-        Assert.Equal(VolumeStepKind.KeepReplica, Decide(2, former with { Node = new("third"), KeptAs = "data.diverged-2" }));
+        Assert.Equal(VolumeStepKind.DeleteReceived, Decide(2, former with { KeptAs = "data.diverged-2" }));
+        Assert.Equal(VolumeStepKind.KeepReceived, Decide(1, former with { KeptAs = "data.diverged-2" }));
+        Assert.Equal(VolumeStepKind.KeepReceived, Decide(2, former with { Node = new("third"), KeptAs = "data.diverged-2" }));
 
         static VolumeStepKind Decide(ulong epoch, FormerCopy listed)
         {
-            var order = new FormerCopy { Node = Me, Epoch = 2, Kind = FormerCopyKind.Replica, CoveredBy = Other };
+            var order = new FormerCopy { Node = Me, Epoch = 2, Kind = FormerCopyKind.Received, CoveredBy = Other };
             var facts = Facts(Record(Other, VolumeOriginKind.Restore) with { FormerCopies = [order, listed] });
-            return VolumeStepPlan.Next(facts with { HasReplica = true, Replica = Mark(epoch, CopyKind.Snapshot) }).Action;
+            return VolumeStepPlan.Next(facts with { HasCopy = true, ReceivedCopy = Mark(epoch, CopyKind.Snapshot) }).Action;
         }
     }
 

@@ -1,6 +1,6 @@
 namespace Orchestrator.Tests.Unit.Worker.Volumes.Replication;
 
-/// <summary>The local replica from which backups are made, on a file system without reflinks.</summary>
+/// <summary>The local received copy from which backups are made, on a file system without reflinks.</summary>
 public sealed class BackupBaseTests : IDisposable
 {
     private const string Damage = "touch -r table time; printf X | dd of=table bs=1 seek=400000 conv=notrunc status=none; touch -r time table";

@@ -7,7 +7,7 @@ using Orchestrator.Worker.Volumes.Replication.Tracking;
 
 namespace Orchestrator.Tests.Unit.Worker.Volumes.Replication;
 
-/// <summary>A volume, its sender and a replica, which are connected by a pair of sockets for each copy.</summary>
+/// <summary>A volume, its sender and a received copy, which are connected by a pair of sockets for each copy.</summary>
 internal sealed class CopyFixture : IDisposable
 {
     private readonly string? commits;
@@ -22,7 +22,7 @@ internal sealed class CopyFixture : IDisposable
         Data = Directory.CreateDirectory(Path.Combine(Root, "data")).FullName;
         (time, limits) = (time ?? TimeProvider.System, limits ?? Patient);
         Sender = new(Data, Path.Combine(Root, "work"), new(FreezeAsync, time, limits) { Writes = writes }, time, limits);
-        Replica = Replica.Open(Path.Combine(Root, "replica"), commits);
+        ReceivedCopy = ReceivedCopy.Open(Path.Combine(Root, "replica"), commits);
         this.commits = commits;
     }
 
@@ -35,9 +35,9 @@ internal sealed class CopyFixture : IDisposable
 
     internal VolumeSender Sender { get; }
 
-    internal Replica Replica { get; set; }
+    internal ReceivedCopy ReceivedCopy { get; set; }
 
-    internal string Copy => Replica.Folder.Data;
+    internal string Copy => ReceivedCopy.Folder.Data;
 
     internal Action? OnFreeze { get; set; }
 
@@ -102,7 +102,7 @@ internal sealed class CopyFixture : IDisposable
 
     internal void AssertEqual() => Assert.Equal(List(Data), List(Copy));
 
-    internal void Reopen() => Replica = Replica.Open(Replica.Folder.Root, commits);
+    internal void Reopen() => ReceivedCopy = ReceivedCopy.Open(ReceivedCopy.Folder.Root, commits);
 
     internal Task<CopyResult> SendAsync(CopyKind kind) => SendAsync(new CopyRequest("v", 1, ++sequence, kind), CancellationToken.None);
 
@@ -145,7 +145,7 @@ internal sealed class CopyFixture : IDisposable
     private async Task ReceiveAsync(Socket socket)
     {
         await using var stream = new NetworkStream(socket, ownsSocket: true);
-        await Join(commit => Replica.ReceiveAsync(stream, Admits, commit, CancellationToken.None));
+        await Join(commit => ReceivedCopy.ReceiveAsync(stream, Admits, commit, CancellationToken.None));
     }
 
     private Task<IAsyncDisposable> FreezeAsync(CancellationToken cancel)

@@ -62,7 +62,7 @@ internal static class CopyScenarios
         async Task AssertFailsAsync(string reason)
         {
             Assert.Contains(reason, (await Assert.ThrowsAsync<ReplicationException>(() => copy.SendAsync(CopyKind.Final))).Message);
-            Assert.Equal(sent.Mark, copy.Replica.Mark);
+            Assert.Equal(sent.Mark, copy.ReceivedCopy.Mark);
         }
     }
 }

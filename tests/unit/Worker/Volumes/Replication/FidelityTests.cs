@@ -36,7 +36,7 @@ public sealed class FidelityTests
         copy.Change("mv zeros acl/no-acl; fallocate -p -o 4096 -l 4096 acl/no-acl; touch acl/same; rm out; rmdir empty; ln -s .. empty");
         var result = await copy.SendAsync(CopyKind.Final);
         Assert.Equal(CopyFixture.Describe(copy.Data), CopyFixture.Describe(copy.Copy));
-        Assert.Equal(result.Mark, copy.Replica.Mark);
+        Assert.Equal(result.Mark, copy.ReceivedCopy.Mark);
         Assert.Equal(VolumeSender.MeasureSize(copy.Data), result.TotalBytes);
     }
 

@@ -57,15 +57,15 @@ public sealed class FilePartsTests
         using var copy = new CopyFixture();
         copy.Change(Tree);
         await copy.SendAsync(CopyKind.Snapshot);
-        Assert.False(copy.Replica.WasRead);
-        await copy.Replica.ScrubAsync(0, () => false, TimeProvider.System, Stop);
-        Assert.True(copy.Replica.WasRead);
+        Assert.False(copy.ReceivedCopy.WasRead);
+        await copy.ReceivedCopy.ScrubAsync(0, () => false, TimeProvider.System, Stop);
+        Assert.True(copy.ReceivedCopy.WasRead);
 
         copy.Change("echo more >>d/a");
         await copy.SendAsync(CopyKind.Snapshot);
 
-        Assert.False(copy.Replica.WasRead);
-        Assert.Null(await copy.Replica.FindDamageAsync(Stop));
-        Assert.True(copy.Replica.WasRead);
+        Assert.False(copy.ReceivedCopy.WasRead);
+        Assert.Null(await copy.ReceivedCopy.FindDamageAsync(Stop));
+        Assert.True(copy.ReceivedCopy.WasRead);
     }
 }

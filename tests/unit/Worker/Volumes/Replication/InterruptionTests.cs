@@ -13,7 +13,7 @@ public sealed class InterruptionTests
         using var copy = new CopyFixture();
         copy.Write("file", "first");
         await copy.SendAsync(CopyKind.PreCopy);
-        CopyFixture.Bash(copy.Replica.Folder.Root, "for manifest in manifests/*; do : >$manifest.stamps; done");
+        CopyFixture.Bash(copy.ReceivedCopy.Folder.Root, "for manifest in manifests/*; do : >$manifest.stamps; done");
         copy.Write("file", "second");
         await copy.SendAsync(CopyKind.Final);
         copy.AssertEqual();
@@ -32,12 +32,12 @@ public sealed class InterruptionTests
             var formerTree = CopyFixture.List(copy.Data);
             ChangeFormerTree(copy);
             var left = step;
-            copy.Replica.Folder.Step = () => _ = left-- > 0 ? 0 : throw new OperationCanceledException();
+            copy.ReceivedCopy.Folder.Step = () => _ = left-- > 0 ? 0 : throw new OperationCanceledException();
             isDone = await Record.ExceptionAsync(() => copy.SendAsync(kind)) is null;
             Assert.Equal(left >= 0, isDone);
             copy.Reopen();
-            if (copy.Replica.Mark is not null || kind == CopyKind.Snapshot)
-                Assert.Equal(copy.Replica.Mark == former ? formerTree : CopyFixture.List(copy.Data), CopyFixture.List(copy.Copy));
+            if (copy.ReceivedCopy.Mark is not null || kind == CopyKind.Snapshot)
+                Assert.Equal(copy.ReceivedCopy.Mark == former ? formerTree : CopyFixture.List(copy.Data), CopyFixture.List(copy.Copy));
             Assert.Equal(CopyKind.Final, (await copy.SendAsync(CopyKind.Final)).Mark.Kind);
         }
     }
@@ -51,7 +51,7 @@ public sealed class InterruptionTests
         using var copy = new CopyFixture();
         copy.Write("a", "1");
         long? recorded = null;
-        copy.OnFreeze = () => recorded = copy.Replica.Folder.Record.Bytes;
+        copy.OnFreeze = () => recorded = copy.ReceivedCopy.Folder.Record.Bytes;
         await copy.SendAsync(CopyKind.Snapshot);
         Assert.Equal(1, recorded);
     }
@@ -64,7 +64,7 @@ public sealed class InterruptionTests
         copy.CutAt = 5 << 19;
         await Assert.ThrowsAsync<ReplicationException>(() => copy.SendAsync(CopyKind.PreCopy));
         copy.Reopen();
-        Assert.Null(copy.Replica.Mark);
+        Assert.Null(copy.ReceivedCopy.Mark);
         copy.CutAt = null;
         Assert.InRange((await copy.SendAsync(CopyKind.PreCopy)).SentBytes, 1 << 19, 3 << 19);
         copy.AssertEqual();
@@ -81,7 +81,7 @@ public sealed class InterruptionTests
         CopyRequest[] requests = [new("w", 2, 9, CopyKind.Final), new("v", 0, 9, CopyKind.Final), new("v", 2, 9, CopyKind.Final)];
         foreach (var request in requests)
             await Assert.ThrowsAsync<ReplicationException>(() => copy.SendAsync(request, CancellationToken.None));
-        Assert.Equal((2, held), (asked, copy.Replica.Mark));
+        Assert.Equal((2, held), (asked, copy.ReceivedCopy.Mark));
         Assert.Empty(FileTree.Names(copy.Copy));
         copy.Admits = _ => true;
         await copy.SendAsync(new("v", 2, 0, CopyKind.Snapshot), CancellationToken.None);
@@ -122,15 +122,15 @@ public sealed class InterruptionTests
     {
         using var copy = new CopyFixture();
         copy.Change("echo 1 >a");
-        Assert.Throws<ReplicationException>(() => copy.Replica.Promote(copy.Data));
+        Assert.Throws<ReplicationException>(() => copy.ReceivedCopy.Promote(copy.Data));
         await copy.SendAsync(CopyKind.Final);
-        Assert.Throws<ReplicationException>(() => copy.Replica.Promote(copy.Data));
-        copy.Replica.Folder.Step = () => _ = step-- > 0 ? 0 : throw new OperationCanceledException();
-        Assert.Throws<OperationCanceledException>(() => copy.Replica.Promote($"{copy.Root}/new"));
+        Assert.Throws<ReplicationException>(() => copy.ReceivedCopy.Promote(copy.Data));
+        copy.ReceivedCopy.Folder.Step = () => _ = step-- > 0 ? 0 : throw new OperationCanceledException();
+        Assert.Throws<OperationCanceledException>(() => copy.ReceivedCopy.Promote($"{copy.Root}/new"));
         copy.Reopen();
-        copy.Replica.Promote($"{copy.Root}/new");
-        Assert.Null(copy.Replica.Mark);
-        copy.Replica.Delete();
+        copy.ReceivedCopy.Promote($"{copy.Root}/new");
+        Assert.Null(copy.ReceivedCopy.Mark);
+        copy.ReceivedCopy.Delete();
         Assert.Equal(CopyFixture.List(copy.Data), CopyFixture.List($"{copy.Root}/new"));
     }
 

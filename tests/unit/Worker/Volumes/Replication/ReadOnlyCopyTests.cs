@@ -25,7 +25,7 @@ public sealed class ReadOnlyCopyTests
         var result = await copy.SendAsync(request, TestContext.Current.CancellationToken);
 
         copy.AssertEqual();
-        Assert.Equal(new CopyMark("v", 1, 2, CopyKind.Snapshot, StoppedAt), copy.Replica.Mark);
+        Assert.Equal(new CopyMark("v", 1, 2, CopyKind.Snapshot, StoppedAt), copy.ReceivedCopy.Mark);
         Assert.InRange(result.SentBytes, 1, 64 << 10);
         Assert.Equal((hasManifest, before), (Directory.Exists(work), CopyFixture.List(hasManifest ? work : copy.Data)));
 

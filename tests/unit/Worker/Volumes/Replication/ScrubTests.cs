@@ -19,19 +19,19 @@ public sealed class ScrubTests
         using var copy = new CopyFixture();
         copy.Change(Tree);
         await copy.SendAsync(CopyKind.Snapshot);
-        Assert.Null(await copy.Replica.FindDamageAsync(CancellationToken.None));
+        Assert.Null(await copy.ReceivedCopy.FindDamageAsync(CancellationToken.None));
         CopyFixture.Bash(copy.Copy, script);
 
-        Assert.True(await copy.Replica.ScrubAsync(0, () => false, TimeProvider.System, CancellationToken.None));
+        Assert.True(await copy.ReceivedCopy.ScrubAsync(0, () => false, TimeProvider.System, CancellationToken.None));
         copy.OnFreeze = () => throw new IOException("the primary is lost");
         await Assert.ThrowsAsync<ReplicationException>(() => copy.SendAsync(CopyKind.Snapshot));
         copy.Reopen();
-        Assert.Equal(damage, await copy.Replica.FindDamageAsync(CancellationToken.None));
+        Assert.Equal(damage, await copy.ReceivedCopy.FindDamageAsync(CancellationToken.None));
 
         copy.OnFreeze = null;
         Assert.True((await copy.SendAsync(CopyKind.Snapshot)).IsRepaired);
         copy.AssertEqual();
-        Assert.Null(await copy.Replica.FindDamageAsync(CancellationToken.None));
+        Assert.Null(await copy.ReceivedCopy.FindDamageAsync(CancellationToken.None));
     }
 
     [Theory]
@@ -43,7 +43,7 @@ public sealed class ScrubTests
         copy.Change($"{Tree}; head -c 2999999 /dev/urandom >m; printf Y >>m");
         await copy.SendAsync(CopyKind.Snapshot);
         CopyFixture.Bash(copy.Copy, script);
-        var (scrub, pauses) = (new ReplicaScrub(copy.Replica.Folder), 0);
+        var (scrub, pauses) = (new CopyScrub(copy.ReceivedCopy.Folder), 0);
 
         while (!scrub.Run(_ => true, CancellationToken.None))
         {
@@ -54,7 +54,7 @@ public sealed class ScrubTests
         }
 
         Assert.InRange(pauses, 3, 30);
-        Assert.Equal(damage, copy.Replica.Folder.Record.Damage);
+        Assert.Equal(damage, copy.ReceivedCopy.Folder.Record.Damage);
     }
 
     [Fact]
@@ -65,8 +65,8 @@ public sealed class ScrubTests
         await copy.SendAsync(CopyKind.Snapshot);
         CopyFixture.Bash(copy.Copy, "echo >>z");
 
-        new ReplicaScrub(copy.Replica.Folder) { StatusLookahead = 10 }.Run(_ => true, CancellationToken.None);
+        new CopyScrub(copy.ReceivedCopy.Folder) { StatusLookahead = 10 }.Run(_ => true, CancellationToken.None);
 
-        Assert.Equal("/z", copy.Replica.Folder.Record.Damage);
+        Assert.Equal("/z", copy.ReceivedCopy.Folder.Record.Damage);
     }
 }

@@ -88,7 +88,7 @@ public sealed class SnapshotCopyTests
         (copy.OnFreeze, copy.OnThaw) = (() => copy.Change("head -c 200K /dev/urandom >a"), () => thaws++);
         Assert.Contains("changes faster",
             (await Assert.ThrowsAsync<ReplicationException>(() => copy.SendAsync(CopyKind.Snapshot))).Message);
-        Assert.Equal((held, 3), (copy.Replica.Mark, thaws));
+        Assert.Equal((held, 3), (copy.ReceivedCopy.Mark, thaws));
     }
 
     [Fact]
@@ -106,7 +106,7 @@ public sealed class SnapshotCopyTests
         async Task<List<bool>> FreezesAfterAPassAsync(string newFile, int bytes)
         {
             var freezes = new List<bool>();
-            copy.OnFreeze = () => freezes.Add(File.Exists(copy.Replica.Folder.LogPath(0)));
+            copy.OnFreeze = () => freezes.Add(File.Exists(copy.ReceivedCopy.Folder.LogPath(0)));
             copy.Write(newFile, new('x', bytes));
             await copy.SendAsync(CopyKind.Snapshot);
             copy.AssertEqual();
@@ -148,9 +148,9 @@ public sealed class SnapshotCopyTests
         copy.Write("a", "1");
         Assert.Throws<ReplicationException>(() => copy.Sender.Freeze.Run(Stall(time), LongBackoff.MaxFreeze, null, null, default));
         await Assert.ThrowsAsync<ReplicationException>(() => copy.SendAsync(CopyKind.Snapshot));
-        Assert.Equal(held, copy.Replica.Mark);
+        Assert.Equal(held, copy.ReceivedCopy.Mark);
         Assert.Equal(CopyKind.PreCopy, (await copy.SendAsync(CopyKind.PreCopy)).Mark.Kind);
-        Assert.Equal(CopyKind.PreCopy, copy.Replica.Mark?.Kind);
+        Assert.Equal(CopyKind.PreCopy, copy.ReceivedCopy.Mark?.Kind);
         copy.AssertEqual();
     }
 

@@ -17,7 +17,7 @@ public sealed class TreeFingerprintTests
         await copy.SendAsync(CopyKind.Snapshot);
         copy.Change("echo more >>folder/rows");
         var sent = await copy.SendAsync(CopyKind.Snapshot);
-        var (fingerprint, scratch) = (TreeFingerprint.Find(copy.Replica)!, Path.Combine(copy.Root, "comparison"));
+        var (fingerprint, scratch) = (TreeFingerprint.Find(copy.ReceivedCopy)!, Path.Combine(copy.Root, "comparison"));
 
         copy.Change(change);
 

@@ -5,9 +5,9 @@ using Orchestrator.Worker.Volumes.Replication.Format;
 
 namespace Orchestrator.Worker.Volumes.Replication.Receiving;
 
-/// <summary>The file that says what a replica holds. Replacing it is the commit of an update.</summary>
-/// <param name="Key">The seed of the replica's hashes.</param>
-internal sealed record ReplicaRecord(long Key)
+/// <summary>The file that says what a received copy holds. Replacing it is the commit of an update.</summary>
+/// <param name="Key">The seed of the received copy's hashes.</param>
+internal sealed record CopyRecord(long Key)
 {
     /// <summary>The copy that the data is, once the redo logs are applied.</summary>
     internal CopyMark? Mark { get; init; }
@@ -34,10 +34,10 @@ internal sealed record ReplicaRecord(long Key)
     /// <summary>The first part of the data that was found to differ from the mark's copy; empty: none. 0.11.0 does not write it.</summary>
     internal string Damage { get; init; } = "";
 
-    internal static ReplicaRecord Create() => new(BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))));
+    internal static CopyRecord Create() => new(BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))));
 
     /// <summary>Null if the file does not exist.</summary>
-    internal static ReplicaRecord? Read(string path)
+    internal static CopyRecord? Read(string path)
     {
         if (!File.Exists(path))
             return null;

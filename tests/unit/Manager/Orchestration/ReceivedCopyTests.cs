@@ -3,7 +3,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Tests.Unit.Manager.Orchestration;
 
-public sealed class ReplicaTests
+public sealed class ReceivedCopyTests
 {
     [Fact]
     public void A_new_service_is_made_addressed_and_placed_in_one_turn()

@@ -10,7 +10,7 @@ namespace Orchestrator.Manager.Images;
 
 /// <summary>Holds back the response to a deploy until the images that were built or loaded on this manager are on a second node.</summary>
 /// <param name="own">This node's images.</param>
-internal sealed class ImageReplicaWaiter(Cluster cluster, NodeId self, INodeImages own, TimeProvider time)
+internal sealed class ImageCopyWaiter(Cluster cluster, NodeId self, INodeImages own, TimeProvider time)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(30);
 
@@ -52,8 +52,8 @@ internal sealed class ImageReplicaWaiter(Cluster cluster, NodeId self, INodeImag
 
         IEnumerable<ReplicatedImage> Records() => names.Select(state.Images.GetValueOrDefault).OfType<ReplicatedImage>();
 
-        bool IsPending(ReplicatedImage image) => !ImageReplicaPlan.HasTwoCopies(state, image)
+        bool IsPending(ReplicatedImage image) => !ImageCopyPlan.HasTwoCopies(state, image)
             && ImageHolders.Ready(state, image).Any(ImageSourcePlan.CanServe)
-            && ImageReplicaPlan.Candidates(state, image).Any(node => image.FailureOn(node) is null);
+            && ImageCopyPlan.Candidates(state, image).Any(node => image.FailureOn(node) is null);
     }
 }

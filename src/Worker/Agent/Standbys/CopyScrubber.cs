@@ -4,10 +4,10 @@ using Orchestrator.Worker.Agent.Volumes;
 namespace Orchestrator.Worker.Agent.Standbys;
 
 /// <summary>
-/// Reads a standby's replica in full, between its copies: slowly once a day, and at full speed when the primary is lost, because the
+/// Reads a standby's received copy in full, between its copies: slowly once a day, and at full speed when the primary is lost, because the
 /// failover has to wait for the lease anyway. The next copy repairs and reports the damage.
 /// </summary>
-internal sealed class ReplicaScrubber(VolumeContext volume, ReplicaReceiver receiver)
+internal sealed class CopyScrubber(VolumeContext volume, CopyReceiver receiver)
 {
     private const long BytesPerSecond = 32 << 20;
 
@@ -15,7 +15,7 @@ internal sealed class ReplicaScrubber(VolumeContext volume, ReplicaReceiver rece
 
     private readonly VolumeServices services = volume.Services;
 
-    /// <summary>A move reads its target's replica itself.</summary>
+    /// <summary>A move reads its target's received copy itself.</summary>
     private bool IsWanted => volume.Newest is { IsStandby: true, IsTarget: false } && volume.Stored is { IsStandby: true };
 
     private bool IsPrimaryLost => volume.Newest?.Record.Loss is not null;
@@ -38,7 +38,7 @@ internal sealed class ReplicaScrubber(VolumeContext volume, ReplicaReceiver rece
     {
         while (true)
         {
-            // A new replica has just been written. A time in the future is of a clock that was set back.
+            // A new received copy has just been written. A time in the future is of a clock that was set back.
             var now = services.Time.GetUtcNow();
             var last = volume.State.Current.ScrubbedAt is { } stored && stored <= now ? stored : now;
             volume.State.Update(state => state with { ScrubbedAt = last });
@@ -55,8 +55,8 @@ internal sealed class ReplicaScrubber(VolumeContext volume, ReplicaReceiver rece
             var heldLock = await receiver.Lock.AcquireAsync(stop);
             try
             {
-                isDone = !volume.Folder.HasReplica
-                    || await services.Engine.ScrubAsync(volume.Folder.Replica, bytesPerSecond, () => receiver.IsCallWaiting, stop);
+                isDone = !volume.Folder.HasCopy
+                    || await services.Engine.ScrubAsync(volume.Folder.ReceivedCopy, bytesPerSecond, () => receiver.IsCallWaiting, stop);
             }
             finally
             {

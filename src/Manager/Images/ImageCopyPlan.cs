@@ -22,13 +22,13 @@ internal sealed record ImageUsers(IReadOnlyCollection<ServiceId> Services, IRead
 /// on two ready nodes, one of them a manager, because nodes ask the managers first.
 /// </summary>
 /// <param name="Forget">The nodes that have left, and those whose failure no longer matters.</param>
-internal sealed record ImageReplicaPlan(IReadOnlyList<(NodeId Node, ImageFetchRequest Request)> Fetch, IReadOnlyList<NodeId> Forget)
+internal sealed record ImageCopyPlan(IReadOnlyList<(NodeId Node, ImageFetchRequest Request)> Fetch, IReadOnlyList<NodeId> Forget)
 {
     /// <summary>An image that no node can take is not offered to all of them.</summary>
     private const int MaxWorkers = 3;
 
     /// <param name="isDelayed">Whether the node has failed to get the image a short time ago.</param>
-    internal static ImageReplicaPlan Plan(ClusterState state, ReplicatedImage image, ImageUsers users, Func<NodeId, bool> isDelayed)
+    internal static ImageCopyPlan Plan(ClusterState state, ReplicatedImage image, ImageUsers users, Func<NodeId, bool> isDelayed)
     {
         var holders = image.Holders.ToHashSet();
         var standbys = (

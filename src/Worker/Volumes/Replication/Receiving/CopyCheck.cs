@@ -4,24 +4,26 @@ using Orchestrator.Worker.Volumes.Replication.Reading;
 
 namespace Orchestrator.Worker.Volumes.Replication.Receiving;
 
-/// <summary>Reads a replica's data as a sender reads a volume. As the sink of that pass, it only remembers the first difference.</summary>
-internal sealed class ReplicaCheck : IChangeSink
+/// <summary>
+/// Reads a received copy's data as a sender reads a volume. As the sink of that pass, it only remembers the first difference.
+/// </summary>
+internal sealed class CopyCheck : IChangeSink
 {
     private readonly List<string> path = [];
     private bool isFound;
 
     /// <summary>Reads every block, and gives the manifest and the size of what is there.</summary>
-    internal static (TreeManifest Manifest, long Bytes) ReadAll(ReplicaFolder folder, CancellationToken cancel)
+    internal static (TreeManifest Manifest, long Bytes) ReadAll(CopyFolder folder, CancellationToken cancel)
     {
         using var scanner = new TreeScanner(folder.Data, folder.Root, ScanMode.Verify, TimeSpan.Zero);
-        using var diff = new TreeDiff(null, folder.Manifests, new ReplicaCheck(), folder.Root);
+        using var diff = new TreeDiff(null, folder.Manifests, new CopyCheck(), folder.Root);
         return (diff.Run(scanner, cancel), diff.Bytes);
     }
 
     /// <summary>The first path whose name, kind, links, length or attributes are not the manifest's; null if there is none.</summary>
-    internal static string? FindDifference(ReplicaFolder folder, TreeManifest manifest, CancellationToken cancel)
+    internal static string? FindDifference(CopyFolder folder, TreeManifest manifest, CancellationToken cancel)
     {
-        var check = new ReplicaCheck();
+        var check = new CopyCheck();
         using var scanner = new TreeScanner(folder.Data, folder.Root, ScanMode.Verify, TimeSpan.Zero);
         using var diff = new TreeDiff(manifest, folder.Manifests, check, folder.Root);
         using var found = diff.Run(scanner, cancel);

@@ -6,10 +6,10 @@ using Orchestrator.Worker.Volumes.Replication;
 namespace Orchestrator.Worker.Agent.Replication;
 
 /// <summary>
-/// Makes the source of a move the replica, on a node that has swapped roles with its standby. So a reboot costs no full copy, and leaves
-/// none behind. It happens only when the new primary calls, whose data is verified to have all writes of the source.
+/// Makes the source of a move the received copy, on a node that has swapped roles with its standby. So a reboot costs no full copy, and
+/// leaves none behind. It happens only when the new primary calls, whose data is verified to have all writes of the source.
 /// </summary>
-internal static class ReplicaSeed
+internal static class CopySeed
 {
     /// <summary>The new primary may call before this node has retired its data.</summary>
     private static readonly TimeSpan RetireTimeout = TimeSpan.FromSeconds(5);
@@ -17,7 +17,7 @@ internal static class ReplicaSeed
     /// <summary>The caller has the receiver's lock.</summary>
     internal static async Task RunAsync(VolumeContext volume, VolumePeerRequest request, CancellationToken stop)
     {
-        var (services, replica) = (volume.Services, volume.Folder.Replica);
+        var (services, received) = (volume.Services, volume.Folder.ReceivedCopy);
         if (volume.State.Current.SwappedEpoch is not (> 0 and var epoch))
             return;
         await services.Admissions.UntilAsync(
@@ -31,8 +31,8 @@ internal static class ReplicaSeed
             await services.Work.TryAsync("reusing the source of a move", () => services.Store.WithdrawAsync(source.Volume.Name, folder =>
             {
                 if (Directory.Exists(folder.Data)) // else a crash came between these two steps
-                    replica.Adopt(folder.Data, new(request.Id, epoch, final.Sequence, CopyKind.Snapshot, final.SnapshotTime));
-                folder.Delete(new NoWrites(source.Volume.Name)); // its files are the replica now
+                    received.Adopt(folder.Data, new(request.Id, epoch, final.Sequence, CopyKind.Snapshot, final.SnapshotTime));
+                folder.Delete(new NoWrites(source.Volume.Name)); // its files are the received copy now
             }), stop);
         }
 

@@ -5,7 +5,7 @@ using Orchestrator.Worker.Images.Content;
 namespace Orchestrator.Worker.Images.ClusterRegistry;
 
 /// <summary>The registry's blobs on this node, each with the time of its last use. Thread-safe.</summary>
-internal sealed class ReplicaStore
+internal sealed class CopyStore
 {
     /// <summary>
     /// The time that content stays after its last use if nothing names it or other nodes keep it. A push names its layers only at its end,
@@ -18,7 +18,7 @@ internal sealed class ReplicaStore
     private readonly long began;
     private readonly ConcurrentDictionary<string, long> used = new(StringComparer.Ordinal);
 
-    internal ReplicaStore(ImageStorage images, TimeProvider time)
+    internal CopyStore(ImageStorage images, TimeProvider time)
     {
         (this.images, this.time, began) = (images, time, time.GetTimestamp());
         Blobs.Prepare();

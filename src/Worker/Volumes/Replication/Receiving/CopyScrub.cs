@@ -6,10 +6,10 @@ using Orchestrator.Worker.Volumes.Replication.Reading;
 namespace Orchestrator.Worker.Volumes.Replication.Receiving;
 
 /// <summary>
-/// Compares a replica's disk with its manifest, and records damage. It can pause at any block, and goes on from that path and block with
-/// the manifest of a later copy.
+/// Compares a received copy's disk with its manifest, and records damage. It can pause at any block, and goes on from that path and block
+/// with the manifest of a later copy.
 /// </summary>
-internal sealed class ReplicaScrub(ReplicaFolder folder)
+internal sealed class CopyScrub(CopyFolder folder)
 {
     /// <summary>Opening a file that is not cached takes as long as reading so many bytes.</summary>
     private const int OpenBytes = 64 << 10;
@@ -41,7 +41,7 @@ internal sealed class ReplicaScrub(ReplicaFolder folder)
         {
             damage = manifest is null ? "the list of its files"
                 : Compare(walker, manifest.Read(), pauses, cancel)
-                    ?? (pausedAt is [] ? ReplicaCheck.FindDifference(folder, manifest, cancel) : null);
+                    ?? (pausedAt is [] ? CopyCheck.FindDifference(folder, manifest, cancel) : null);
         }
         catch (LinuxException e) when (e.Errno == Errno.EIO)
         {

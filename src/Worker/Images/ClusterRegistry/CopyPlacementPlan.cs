@@ -6,7 +6,7 @@ namespace Orchestrator.Worker.Images.ClusterRegistry;
 /// <summary>The nodes that hold content after its replication.</summary>
 /// <param name="Nodes">The nodes that are up and have not failed to take it.</param>
 /// <param name="Up">How many nodes are up.</param>
-internal sealed record ReplicaPlacement(IReadOnlyList<NodeId> Nodes, int Up, int Copies)
+internal sealed record CopyPlacement(IReadOnlyList<NodeId> Nodes, int Up, int Copies)
 {
     /// <summary>Null: there are as many copies as stated, or as nodes are up.</summary>
     internal string? Shortage => Math.Min(Copies, Up) is var wanted && Nodes.Count < wanted
@@ -19,7 +19,7 @@ internal sealed record ReplicaPlacement(IReadOnlyList<NodeId> Nodes, int Up, int
 }
 
 /// <summary>Decides which other nodes have to take which content, so that the stated number of nodes has each blob.</summary>
-internal static class ReplicaPlacementPlan
+internal static class CopyPlacementPlan
 {
     /// <param name="nodes">The nodes that answer, this one included.</param>
     /// <param name="held">The content that each node is known to have.</param>

@@ -8,7 +8,7 @@ namespace Orchestrator.Worker.Volumes.Replication;
 /// A copy of a volume in a folder that no container sees. Once it holds an instant, it holds one after a crash at any step. Its operations
 /// wait for each other.
 /// </summary>
-public sealed class Replica
+public sealed class ReceivedCopy
 {
     /// <summary>A scrub reads at least so much before it pauses, so that it ends also if copies follow each other at once.</summary>
     private const long MinScrubBytes = 8 << 20;
@@ -17,16 +17,16 @@ public sealed class Replica
     private const int QuickCheckBytes = 128 << 20, QuickCheckEntries = 20_000;
 
     private readonly Lock gate = new();
-    private readonly ReplicaScrub scrub;
+    private readonly CopyScrub scrub;
     private UInt128? checkedInFull;
 
-    private Replica(string folder, string? commits)
+    private ReceivedCopy(string folder, string? commits)
     {
         Folder = new(Path.TrimEndingDirectorySeparator(Path.GetFullPath(folder))) { Commits = commits is null ? null : new(commits) };
         scrub = new(Folder);
     }
 
-    /// <summary>Null if the replica holds no complete copy. It may be read during an operation.</summary>
+    /// <summary>Null if the received copy holds no complete copy. It may be read during an operation.</summary>
     public CopyMark? Mark => Folder.Record.Mark;
 
     /// <summary>A scrub has found damage, which the next copy repairs.</summary>
@@ -38,32 +38,33 @@ public sealed class Replica
     /// <summary>Also true for a part of a copy.</summary>
     public bool HasFiles => Directory.Exists(Folder.Data) && Directory.EnumerateFileSystemEntries(Folder.Data).Any();
 
-    internal ReplicaFolder Folder { get; }
+    internal CopyFolder Folder { get; }
 
-    /// <summary>Creates the replica, or finishes or discards an update that a crash has interrupted.</summary>
-    /// <param name="commits">The folder that it shares with the replicas with which it may commit.</param>
+    /// <summary>Creates the received copy, or finishes or discards an update that a crash has interrupted.</summary>
+    /// <param name="commits">The folder that it shares with the received copies with which it may commit.</param>
     /// <exception cref="ReplicationException">The folder or its record cannot be read.</exception>
-    public static Replica Open(string folder, string? commits = null)
+    public static ReceivedCopy Open(string folder, string? commits = null)
     {
-        var replica = new Replica(folder, commits);
-        replica.Run(replica.Folder.Load);
+        var received = new ReceivedCopy(folder, commits);
+        received.Run(received.Folder.Load);
         try
         {
-            if (replica.Folder.Record is var record && record.AppliedLogs < record.Logs)
-                replica.Run(replica.Finish);
+            if (received.Folder.Record is var record && record.AppliedLogs < record.Logs)
+                received.Run(received.Finish);
         }
         catch (ReplicationException)
         {
-            // The caller must still be able to delete the replica. Receiving and promoting try again, and throw the reason.
+            // The caller must still be able to delete the received copy. Receiving and promoting try again, and throw the reason.
         }
 
-        return replica;
+        return received;
     }
 
     /// <summary>Receives one copy from a <see cref="VolumeSender"/>. The stream stays open, but cannot be read afterwards.</summary>
     /// <param name="admits">Gets the mark that the sender asks for: at the start, and again before the update commits.</param>
     /// <param name="commit">
-    /// Called when the update is prepared. It ends after <see cref="CommitAsync"/>, or fails without one. Null: the replica commits alone.
+    /// Called when the update is prepared. It ends after <see cref="CommitAsync"/>, or fails without one. Null: the received copy commits
+    /// alone.
     /// </param>
     public async Task ReceiveAsync(Stream duplex, Func<CopyMark, bool> admits, Func<Task>? commit, CancellationToken cancel)
     {
@@ -72,11 +73,11 @@ public sealed class Replica
         await RunSessionAsync(channel, () => new(Folder, channel, admits, cancel) { CommitGroup = commit }, cancel);
     }
 
-    /// <summary>Commits the prepared updates of the replicas: after a crash at any step, all have theirs or none has.</summary>
-    public static Task CommitAsync(IReadOnlyList<Replica> replicas) => BlockingWork.Start(
+    /// <summary>Commits the prepared updates of the received copies: after a crash at any step, all have theirs or none has.</summary>
+    public static Task CommitAsync(IReadOnlyList<ReceivedCopy> replicas) => BlockingWork.Start(
         () =>
         {
-            var records = replicas.Select(replica => replica.Folder.Prepared).OfType<ReplicaRecord>().ToList();
+            var records = replicas.Select(received => received.Folder.Prepared).OfType<CopyRecord>().ToList();
             if (records.Count < replicas.Count || records.Exists(record => record.Mark!.SnapshotTime != records[0].Mark!.SnapshotTime))
                 throw new InvalidDataException("the copies of one commit are not of one instant");
             replicas[0].Folder.Commits!.Commit(records, replicas[0].Folder.Step);
@@ -87,7 +88,7 @@ public sealed class Replica
     /// Compares every block with its hash, from where the last call has paused. Returns false after a pause. The next copy repairs damage.
     /// </summary>
     /// <param name="bytesPerSecond">0: no limit.</param>
-    /// <param name="isAwaited">Whether another operation waits for the replica.</param>
+    /// <param name="isAwaited">Whether another operation waits for the received copy.</param>
     public async Task<bool> ScrubAsync(long bytesPerSecond, Func<bool> isAwaited, TimeProvider time, CancellationToken cancel)
     {
         var (limit, read, isDone) = (bytesPerSecond > 0 ? new RateLimit(bytesPerSecond, time) : null, 0L, false);
@@ -104,14 +105,14 @@ public sealed class Replica
     /// <summary>Names the damage that a scrub has found, or that a check of bounded length finds now. Null: there is none.</summary>
     public async Task<string?> FindDamageAsync(CancellationToken cancel)
     {
-        var (check, read) = (new ReplicaScrub(Folder) { StatusLookahead = QuickCheckEntries }, 0L);
+        var (check, read) = (new CopyScrub(Folder) { StatusLookahead = QuickCheckEntries }, 0L);
         await ReadAsync(() => check.Run(bytes => (read += bytes) >= QuickCheckBytes, cancel), cancel);
         checkedInFull = check.Verified;
         return Folder.Record.Damage is { Length: > 0 } damage ? damage : null;
     }
 
     /// <summary>
-    /// Renames the data durably to a path of the same file system that does not exist. The call can be repeated until the replica is
+    /// Renames the data durably to a path of the same file system that does not exist. The call can be repeated until the received copy is
     /// deleted, also after a crash. <see cref="Mark"/> is null from the rename on.
     /// </summary>
     public void Promote(string destination) => MoveData(destination, acceptsMix: false);
@@ -138,14 +139,16 @@ public sealed class Replica
         Folder.Load();
     });
 
-    /// <summary>Renames a directory that holds this instant into a replica without data. The next copy reads it for its manifest.</summary>
+    /// <summary>
+    /// Renames a directory that holds this instant into a received copy without data. The next copy reads it for its manifest.
+    /// </summary>
     internal void Adopt(string source, CopyMark mark) => Run(() =>
     {
         if (Directory.Exists(Folder.Data))
             throw new ReplicationException($"{source} cannot become the copy in {Folder.Root}, which has data");
         try
         {
-            Folder.Save(ReplicaRecord.Create() with { Mark = mark }); // void until the data is there
+            Folder.Save(CopyRecord.Create() with { Mark = mark }); // void until the data is there
             Inodes.RenameToNew(source, Folder.Data);
         }
         finally

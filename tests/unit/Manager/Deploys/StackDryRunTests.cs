@@ -5,7 +5,7 @@ using Orchestrator.Tests.Unit.Manager.Api;
 
 namespace Orchestrator.Tests.Unit.Manager.Deploys;
 
-public sealed class StackPreviewTests
+public sealed class StackDryRunTests
 {
     private const string Labels = """{"com.docker.stack.namespace":"a"}""";
 

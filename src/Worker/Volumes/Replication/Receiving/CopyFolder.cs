@@ -3,8 +3,10 @@ using Orchestrator.Worker.Volumes.Replication.Format;
 
 namespace Orchestrator.Worker.Volumes.Replication.Receiving;
 
-/// <summary>A replica's files: <c>record</c>, <c>data</c>, <c>manifests</c>, and the redo logs and kept files in <c>update</c>.</summary>
-internal sealed class ReplicaFolder(string path)
+/// <summary>
+/// A received copy's files: <c>record</c>, <c>data</c>, <c>manifests</c>, and the redo logs and kept files in <c>update</c>.
+/// </summary>
+internal sealed class CopyFolder(string path)
 {
     internal string Root => path;
 
@@ -12,19 +14,19 @@ internal sealed class ReplicaFolder(string path)
 
     internal string Update { get; } = Path.Combine(path, "update");
 
-    internal ReplicaRecord Record { get; private set; } = ReplicaRecord.Create();
+    internal CopyRecord Record { get; private set; } = CopyRecord.Create();
 
-    /// <summary>Null for a replica that never commits with others.</summary>
+    /// <summary>Null for a received copy that never commits with others.</summary>
     internal CommitFolder? Commits { get; init; }
 
     /// <summary>The record of a durable update that waits for the commit of its group.</summary>
-    internal ReplicaRecord? Prepared { get; set; }
+    internal CopyRecord? Prepared { get; set; }
 
     internal ManifestFolder Manifests => new(ManifestsPath, Record.Key) { OutlastsBoot = true };
 
     internal SpareSpace Spare { get; set; } = SpareSpace.None;
 
-    /// <summary>Called between all steps that change the disk. Tests stop the replica there.</summary>
+    /// <summary>Called between all steps that change the disk. Tests stop the received copy there.</summary>
     internal Action? Step { get; set; }
 
     private string ManifestsPath { get; } = Path.Combine(path, "manifests");
@@ -43,10 +45,10 @@ internal sealed class ReplicaFolder(string path)
             FileOps.SyncDirectory(Path.GetDirectoryName(path)!);
         }
 
-        Record = ReplicaRecord.Read(RecordPath) ?? ReplicaRecord.Create();
+        Record = CopyRecord.Read(RecordPath) ?? CopyRecord.Create();
         TakeCommitted();
         if (!Directory.Exists(Data))
-            Record = ReplicaRecord.Create() with { PromotedTo = Record.PromotedTo };
+            Record = CopyRecord.Create() with { PromotedTo = Record.PromotedTo };
         // A process may have ended between the rename of a record and its sync. Nothing may rely on a record that a power cut can undo.
         FileOps.SyncDirectory(path);
         if (Record.AppliedLogs == Record.Logs && Directory.Exists(Update))
@@ -56,7 +58,7 @@ internal sealed class ReplicaFolder(string path)
         Manifests.Retain(Record.Digest);
     }
 
-    internal void Save(ReplicaRecord record)
+    internal void Save(CopyRecord record)
     {
         Step?.Invoke();
         record.Write(RecordPath);
@@ -109,7 +111,7 @@ internal sealed class ReplicaFolder(string path)
     /// <summary>The record goes first, so that a part of the data never counts as a copy.</summary>
     internal void Delete()
     {
-        Record = ReplicaRecord.Create();
+        Record = CopyRecord.Create();
         if (!Directory.Exists(path))
             return;
         File.Delete(RecordPath);

@@ -8,7 +8,7 @@ using Orchestrator.Shared.Rpc;
 namespace Orchestrator.Manager.Images;
 
 /// <summary>Carries out the <see cref="ImageWork"/> while this manager leads. Calls of nodes run in the background.</summary>
-internal sealed class ImageReplicaLoop(LeaderContext leader, Func<NodeId, INodeImages> nodes)
+internal sealed class ImageCopyLoop(LeaderContext leader, Func<NodeId, INodeImages> nodes)
 {
     private const int MaxProblems = 10;
     private const StateParts Parts = StateParts.Members | StateParts.Services | StateParts.Images;

@@ -10,7 +10,7 @@ using Orchestrator.Worker.Volumes.Replication;
 namespace Orchestrator.Worker.Agent.Replication;
 
 /// <summary>Serves the primary's calls on a standby or a move's target: grants leases and receives copies.</summary>
-internal sealed class ReplicaReceiver(VolumeContext volume)
+internal sealed class CopyReceiver(VolumeContext volume)
 {
     private readonly VolumeServices services = volume.Services;
     private readonly Lock guard = new();
@@ -24,7 +24,7 @@ internal sealed class ReplicaReceiver(VolumeContext volume)
     /// <summary>A copy waits for the <see cref="Lock"/>.</summary>
     internal bool IsCallWaiting => Volatile.Read(ref waitingCalls) > 0;
 
-    /// <summary>Held for every use of the replica and of the staged data.</summary>
+    /// <summary>Held for every use of the received copy and of the staged data.</summary>
     internal AsyncLock Lock { get; } = new();
 
     /// <summary>The rest of the last lease. It no longer grows after the node has ceased to be a standby.</summary>
@@ -62,7 +62,9 @@ internal sealed class ReplicaReceiver(VolumeContext volume)
         }
     }
 
-    /// <summary>Takes the primary's word that its data is still that of a copy. False: the replica is another one, or damaged.</summary>
+    /// <summary>
+    /// Takes the primary's word that its data is still that of a copy. False: the received copy is another one, or damaged.
+    /// </summary>
     internal bool TryConfirm(NodeId caller, VolumePeerRequest request)
     {
         if (Refusal(caller, request) is not null)
@@ -70,7 +72,7 @@ internal sealed class ReplicaReceiver(VolumeContext volume)
         if (request.IsStopping)
             Stops.Add(caller);
         var stops = Stops.Count;
-        if (request.Unchanged is not { } copy || !volume.Folder.HasReplica || !Holds(request, copy))
+        if (request.Unchanged is not { } copy || !volume.Folder.HasCopy || !Holds(request, copy))
             return false;
         unchanged = copy;
         Stops.Clear(request, stops);
@@ -98,7 +100,7 @@ internal sealed class ReplicaReceiver(VolumeContext volume)
                 }
 
                 await services.Commits.ReceiveAsync(
-                    caller, request, volume.Folder.Replica, commit => AcceptAsync(caller, request, stream, commit, ends), ends);
+                    caller, request, volume.Folder.ReceivedCopy, commit => AcceptAsync(caller, request, stream, commit, ends), ends);
             }
             finally
             {
@@ -108,20 +110,20 @@ internal sealed class ReplicaReceiver(VolumeContext volume)
         }, stop);
     }
 
-    /// <summary>Makes a local volume of the replica. The caller has the <see cref="Lock"/>.</summary>
-    internal async Task KeepReplicaAsync()
+    /// <summary>Makes a local volume of the received copy. The caller has the <see cref="Lock"/>.</summary>
+    internal async Task KeepReceivedAsync()
     {
-        var (mark, role) = (volume.Folder.Replica.Mark, volume.Newest);
+        var (mark, role) = (volume.Folder.ReceivedCopy.Mark, volume.Newest);
         // With the present record's id, so that it is reported even if the copy is of an earlier record.
         var copy = new KeptCopy(
             volume.Name, role?.Record.Id ?? mark?.VolumeId ?? "", mark?.Epoch ?? role?.OrderToKeep?.Epoch ?? 0, FormerCopyKind.Diverged);
         var kept = new StoredVolume { Name = volume.Name, Created = mark?.SnapshotTime ?? services.Time.GetUtcNow(), Kept = copy };
-        volume.Folder.StageReplica(kept);
+        volume.Folder.StageReceived(kept);
         services.Log.CopyKept(volume.Name, await services.Store.KeepCopyAsync(volume.Folder.Staging, kept, copy));
     }
 
     private bool Holds(VolumePeerRequest request, VolumeAncestor copy) =>
-        volume.Folder.OpenedReplica is { Mark: { } mark, IsDamaged: false }
+        volume.Folder.OpenedCopy is { Mark: { } mark, IsDamaged: false }
         && (mark.VolumeId, mark.Epoch, mark.Sequence) == (request.Id, copy.Epoch, copy.Sequence);
 
     private async Task<IDisposable> AcquireLockAsync(CancellationToken stop)
@@ -142,25 +144,25 @@ internal sealed class ReplicaReceiver(VolumeContext volume)
         var stops = Stops.Count;
         await VolumePeers.WriteAsync(stream, new VolumePeerReply(null), stop);
         await services.Engine.ReceiveAsync(
-            volume.Folder.Replica, stream, copy => ReceivePlan.Admits(volume.Newest, caller, request, copy), commit, stop);
+            volume.Folder.ReceivedCopy, stream, copy => ReceivePlan.Admits(volume.Newest, caller, request, copy), commit, stop);
         volume.State.Update(state => state with { HasGroupSnapshot = true });
         Stops.Clear(request, stops);
     }
 
-    /// <summary>False: the copy has to wait. A replica that the primary does not confirm is kept, and a full copy follows.</summary>
-    private async Task<bool> TryReleaseReplicaAsync(VolumePeerRequest request, CancellationToken stop)
+    /// <summary>False: the copy has to wait. A received copy that the primary does not confirm is kept, and a full copy follows.</summary>
+    private async Task<bool> TryReleaseCopyAsync(VolumePeerRequest request, CancellationToken stop)
     {
-        if (volume.Folder.Replica.Mark is not { } mark || volume.Newest is not { } role)
+        if (volume.Folder.ReceivedCopy.Mark is not { } mark || volume.Newest is not { } role)
             return true;
-        if (FormerCopyPlan.FindOverwritten(role, request, mark) is not { } replica)
+        if (FormerCopyPlan.FindOverwritten(role, request, mark) is not { } received)
             return true;
-        if (await volume.Confirmer.ConfirmAsync(role, replica, stop) is not null)
+        if (await volume.Confirmer.ConfirmAsync(role, received, stop) is not null)
             return true;
-        if (volume.Confirmer.ListUnconfirmed(role).GetValueOrDefault(replica.Copy) is not { } failed)
+        if (volume.Confirmer.ListUnconfirmed(role).GetValueOrDefault(received.Copy) is not { } failed)
             return false;
-        if (!FormerCopyPlan.MustKeepReplica(failed))
+        if (!FormerCopyPlan.MustKeepReceived(failed))
             return false;
-        await KeepReplicaAsync();
+        await KeepReceivedAsync();
         return true;
     }
 
@@ -172,13 +174,13 @@ internal sealed class ReplicaReceiver(VolumeContext volume)
             return new(writer);
         try
         {
-            await ReplicaSeed.RunAsync(volume, request, stop);
+            await CopySeed.RunAsync(volume, request, stop);
             if (volume.Stored is { IsStandby: true } role
-                && AncestryPlan.FindRefusing(request, role.Node, volume.Folder.Replica.Mark) is { } newer)
+                && AncestryPlan.FindRefusing(request, role.Node, volume.Folder.ReceivedCopy.Mark) is { } newer)
                 return new("it has a newer copy") { Newer = newer };
-            if (volume.Folder.Replica.Mark is { } mark && !AncestryPlan.Supersedes(request, volume.Stored!.Node, mark))
-                await KeepReplicaAsync();
-            if (!await TryReleaseReplicaAsync(request, stop))
+            if (volume.Folder.ReceivedCopy.Mark is { } mark && !AncestryPlan.Supersedes(request, volume.Stored!.Node, mark))
+                await KeepReceivedAsync();
+            if (!await TryReleaseCopyAsync(request, stop))
                 return new("it is still comparing its copy with the data that has taken over");
             if (!volume.State.Current.Ancestors.SequenceEqual(request.Ancestors))
                 volume.State.Update(state => state with { Ancestors = request.Ancestors });
