@@ -43,6 +43,10 @@ internal sealed class MountStages(Invocation call, Project project, DeployOption
         .ExceptBy(service.TaskTemplate.ContainerSpec!.Mounts.Select(mount => mount.Target), mount => mount.Target, StringComparer.Ordinal)
         .InContainer().Any(mount => !PathMounts.IsAnonymous(mount));
 
+    /// <summary>The manager pins such a service only if its new task would lose no volume of the image.</summary>
+    private static bool MayGetPinned(ServiceMounts former) =>
+        former.Mounts.Any(NodePaths.WritesData) && !PlacementGroup.List(former.Mounts).Any();
+
     private StackPaths Describe()
     {
         var dependencies = file.Services.Where(service => service.RunsBeforeDeploy).SelectMany(service => service.DependsOn)
@@ -124,7 +128,7 @@ internal sealed class MountStages(Invocation call, Project project, DeployOption
             let image = service.TaskTemplate.ContainerSpec!.Image
             let former = deployed.Services.FirstOrDefault(known => known.Name == service.Name)
             where !service.Mode.IsJob
-            where former?.HasVolumesOf(image) != true || HasFurtherTargets(former, service)
+            where former?.HasVolumesOf(image) != true || HasFurtherTargets(former, service) || MayGetPinned(former)
             select image).ToList();
         await cluster.PrefetchVolumesAsync(changed.Where(IsLookedUp).Except(pinned.Volumes.Keys), stop);
         foreach (var image in changed.Distinct(StringComparer.Ordinal))

@@ -19,6 +19,16 @@ internal static class AnonymousVolumePlan
         return isUnread && !HasPassingTasks(service);
     }
 
+    /// <summary>The service's running tasks may have data in an anonymous volume, which their replacement would lose.</summary>
+    internal static bool MayHaveUnnamedData(ServiceSpec service, MountContext context)
+    {
+        var image = service.TaskTemplate.ContainerSpec!.Image;
+        if (context.FindDeployed(service) is not { } deployed || !deployed.HasVolumesOf(image))
+            return false;
+        return deployed.Mounts.Any(IsAnonymous) || FindDeclared(image, context) is not { } declared
+            || ListImplied(deployed.Mounts, declared).Count > 0;
+    }
+
     internal static ServiceSpec Plan(ServiceSpec service, MountContext context)
     {
         var mounts = MountEdits.MountsOf(service).ToList();

@@ -7,13 +7,18 @@ namespace Orchestrator.Manager.ProjectFiles.Resolution;
 
 /// <summary>
 /// Plans the bind mounts that stay paths of a node. The services that write one, or need one that only some nodes have, join a placement
-/// group on that node. A service that has its mount already stays as it is, because its path may be on shared storage.
+/// group on that node. Services that run without a group join one only if one node has all their data: otherwise a move could hide some.
 /// </summary>
 internal static class NodePathPlan
 {
     /// <summary>The nodes that have the path, the likeliest owner of its data first.</summary>
     internal static IEnumerable<(PathReport Node, PathStatus Status)> Rank(BoundPath path) => path.Holders
         .OrderByDescending(holder => Weight(holder.Status)).ThenBy(holder => holder.Node.Hostname, StringComparer.Ordinal);
+
+    internal static bool HasUnpinnedWriter(BoundPath path, MountContext context) =>
+        !path.Stated.IsLocal && !NodePaths.IsOfSystem(path.NodeSource)
+        && path.Uses.Where(use => !use.Mount.ReadOnly && MountContext.CanStayOnOneNode(use.Service))
+            .Any(use => FindGroup(use.Service, context) is null);
 
     /// <summary>If every node has files there, the path is probably on shared storage.</summary>
     internal static void WarnOfSplit(BoundPath path, IReadOnlyList<PathReport> filled, MountContext context)
@@ -54,6 +59,7 @@ internal static class NodePathPlan
 
             // A service whose paths are all new follows them, and does not stay on the node of its former ones.
             var kept = uses.Where(one => one.Use.Deployed is not null).Select(one => one.Use.Service).DistinctBy(service => service.Name)
+                .Where(service => FindGroup(service, context) is not null)
                 .ToDictionary(service => service.Name, service => FindGroup(service, context)!, StringComparer.Ordinal);
             var shared = kept.Values.FirstOrDefault() ?? CreateGroup(members, [.. uses.Select(one => one.Path).Distinct()], context);
             foreach (var service in uses.Select(one => one.Use.Service))
@@ -101,10 +107,15 @@ internal static class NodePathPlan
         if (!MountContext.CanStayOnOneNode(use.Service))
             return false;
         if (use.Deployed is not null)
-            return FindGroup(use.Service, context) is not null;
+            return FindGroup(use.Service, context) is not null || MayPinLate(path, context);
         var isOnlyOnSomeNodes = path is { Holders.Count: > 0, IsMissingOnANode: true };
         return isOnlyOnSomeNodes || Overlapping(path, data).Any(other => other.IsWritable);
     }
+
+    /// <summary>The group replaces the running tasks.</summary>
+    private static bool MayPinLate(BoundPath path, MountContext context) =>
+        path is { IsWritable: true, Responses: > 1 } && path.Holders.Count(holder => holder.Status.HasContent) == 1
+        && !path.Uses.Any(use => AnonymousVolumePlan.MayHaveUnnamedData(use.Service, context));
 
     private static PlacementGroup? FindGroup(ServiceSpec service, MountContext context) => PlacementGroup
         .List(context.FindDeployed(service)?.Mounts ?? []).FirstOrDefault(group => group.Path is not null)?.ForNewMember(context.Stack);
@@ -152,7 +163,7 @@ internal static class NodePathPlan
         var isGrouped = path.Uses.All(use => groups.ContainsKey(use.Service.Name));
         var lacksGroup = !isGrouped && path.Uses.All(use => MountContext.CanStayOnOneNode(use.Service));
         var mayHaveData = path is { IsWritable: true, Stated.IsLocal: false };
-        if (!path.IsDeployedAsBind)
+        if (!path.IsDeployedAsBind || (isGrouped && HasUnpinnedWriter(path, context)))
         {
             var mayBeLeft = path.Uses.Any(use => groups.GetValueOrDefault(use.Service.Name) is { IsPinned: false });
             var stay = path.IsWritable ? "; its users stay on that node, or with \"x-orch: {data: follow}\" it becomes a volume" : "";

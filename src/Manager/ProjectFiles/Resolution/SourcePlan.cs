@@ -172,7 +172,8 @@ internal sealed class SourcePlan
         if (keepsTravelling || NodePaths.IsEngineSocket(path.Source))
             return [];
         var recorded = FindNodeRecord(path)?.NodePath ?? path.Source;
-        var hasNewUser = path.At(recorded, [], context).Uses.Any(use => use.Deployed is null);
+        var located = path.At(recorded, [], context);
+        var hasNewUser = located.Uses.Any(use => use.Deployed is null) || NodePathPlan.HasUnpinnedWriter(located, context);
         var mayTravel = path.Stated is { Place: not null } or { AsksForVolume: true };
         return hasNewUser || mayTravel ? [recorded, path.Source] : [];
     }
