@@ -36,7 +36,8 @@ internal static class FormerReadingPlan
         var spec = StackConversion.Convert(file, stack.Name, prune: false);
         if (Read(rules.Aggregate(inputs, (read, rule) => rule.Remove(read))) is not { } former)
             return [];
-        if (early.SelectMany(service => ListChanges(service, former, spec)).ToList() is not [_, ..] changes)
+        var asInDocker = Read(inputs with { Deployed = null }) ?? spec;
+        if (early.SelectMany(service => ListChanges(service, former, asInDocker, spec)).ToList() is not [_, ..] changes)
             return [];
         var causes = rules.Where(rule => Read(rule.Remove(inputs)) is not { } other || ModelJson.Digest(other) != ModelJson.Digest(spec));
         var text = string.Join(". ", causes.Select(rule => rule.Advice).Prepend(string.Join("; ", changes)));
@@ -89,7 +90,7 @@ internal static class FormerReadingPlan
     }
 
     /// <summary>A setting counts only if the service runs with it, so a stack that already follows the rules is never refused.</summary>
-    private static IEnumerable<string> ListChanges(ServiceSpec deployed, StackSpec former, StackSpec spec)
+    private static IEnumerable<string> ListChanges(ServiceSpec deployed, StackSpec former, StackSpec asInDocker, StackSpec spec)
     {
         if (Find(former) is not { } before || Find(spec) is not { } after)
             yield break;
@@ -102,10 +103,13 @@ internal static class FormerReadingPlan
         foreach (var secret in replaced.Intersect(running.Secrets.Select(use => use.SecretName)))
             yield return $"service {deployed.Name} would get another secret {secret}";
         var isScript = Completion.MayEnd(deployed) || ComposeRules.Has(deployed.Labels, ComposeRules.OneShot);
-        var gainsKeys = !DescribeKeys(deployed.TaskTemplate).IsSupersetOf(DescribeKeys(after));
-        var isReadAnew = gainsKeys || ModelJson.Digest(before) != ModelJson.Digest(after);
-        if (isScript && old.Env.ToHashSet().SetEquals(running.Env) && isReadAnew)
+        var known = DescribeKeys(Find(asInDocker) ?? after).Concat(DescribeKeys(deployed.TaskTemplate));
+        var gainsKeys = DescribeKeys(after).Except(known).Any() || running.Orch?.NetworkOf != next.Orch?.NetworkOf;
+        var isAsDeployed = old.Env.ToHashSet().SetEquals(running.Env) && running.Image.Contains(next.Image, StringComparison.Ordinal);
+        if (isAsDeployed && isScript && (gainsKeys || ModelJson.Digest(before) != ModelJson.Digest(after)))
             yield return $"service {deployed.Name} would run again, also if it has completed";
+        else if (isAsDeployed && gainsKeys)
+            yield return $"service {deployed.Name} would get new tasks with empty anonymous volumes, because keys such as container_name now apply";
 
         TaskSpec? Find(StackSpec stack) => stack.Services.FirstOrDefault(service => service.Name == deployed.Name)?.TaskTemplate;
     }
@@ -118,7 +122,7 @@ internal static class FormerReadingPlan
         return
         [
             .. task.Networks.SelectMany(network => network.Aliases), .. container.Command, .. ComposeRules.ListLinks(container),
-            container.Labels.GetValueOrDefault(ComposeRules.DomainLabel), container.Orch?.NetworkOf,
+            container.Labels.GetValueOrDefault(ComposeRules.DomainLabel),
             .. files.Select(one => FormattableString.Invariant($"{one?.Name} {one?.Mode}")),
         ];
     }

@@ -96,6 +96,25 @@ public sealed class EndTests : CheckoutScene
     }
 
     [Fact]
+    public async Task A_seed_that_loops_without_a_policy_completes_at_the_next_deploy()
+    {
+        await ReleaseAsync(Stated, $"deploy: {{labels: {{{ComposeRules.Label}: keys}}}}");
+        await ReleaseAsync(Stated);
+        Assert.DoesNotContain(TasksOf("seed"), task => task.IsLive);
+    }
+
+    [Fact]
+    public async Task A_worker_that_has_ended_under_another_rule_is_named_and_comes_back_for_good()
+    {
+        await ReleaseAsync(Compose);
+        await EndAsync("worker");
+        Assert.Contains("orch service restart app_worker", (await ReleaseAsync(Stated)).Error, StringComparison.Ordinal);
+        (await RunAsync("service restart --detach app_worker")).Succeeded();
+        await EndAsync("worker");
+        Assert.True(IsRunning("worker"));
+    }
+
+    [Fact]
     public async Task A_tool_that_comes_later_gets_the_stack_on_its_node_and_runs_no_seed_again()
     {
         await ReleaseAsync(Compose);
@@ -116,7 +135,7 @@ public sealed class EndTests : CheckoutScene
     }
 
     /// <summary>The keys of <c>web</c> select the dialect swarm.</summary>
-    private async Task ReleaseAsync(string top, string keys = "", string worker = "", string seed = Seed)
+    private Task<ShellResult> ReleaseAsync(string top, string keys = "", string worker = "", string seed = Seed)
     {
         Write("compose.yml", $$"""
             {{top}}
@@ -125,6 +144,6 @@ public sealed class EndTests : CheckoutScene
               worker: { {{Idle}}, {{worker}} }
               seed: { {{seed}}, {{keys}} }
             """);
-        await DeployAsync();
+        return DeployAsync();
     }
 }

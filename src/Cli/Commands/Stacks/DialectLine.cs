@@ -19,8 +19,8 @@ internal static class DialectLine
             .Select(service => service.Name).Except(awaited.Select(need => need.Service), StringComparer.Ordinal).ToList();
         if (names.Count == 0)
             return new();
-        var effect = dialect.LeavesEnded ? "ends" : "after this deploy restarts";
-        return new() { Lines = [$"Stack {stack} has the dialect {dialect.Name}: without \"restart\", exit code 0 {effect} {FolderText.List(names)}"] };
+        var effect = dialect.LeavesEnded ? "stays stopped" : "after this deploy is restarted";
+        return new() { Lines = [$"Stack {stack} has the dialect {dialect.Name}: a service without \"restart\" that exits with 0 {effect} ({FolderText.List(names)})"] };
 
         static bool Has(ComposeService service, string rule) => ComposeRules.Has(service.ServiceLabels, rule);
     }

@@ -25,7 +25,11 @@ internal sealed class EndedServicePlan(ClusterState before, ClusterState after, 
            select service.Spec.Name,
     ];
 
-    internal IEnumerable<string> ListNotices() => ListCompleted().Concat(services.Where(StaysStopped).Select(DescribeStopped));
+    internal IEnumerable<string> ListNotices() =>
+    [
+        .. ListCompleted(), .. services.Where(StaysStopped).Select(DescribeStopped),
+        .. services.Where(HasEndedBefore).Select(DescribeEnded),
+    ];
 
     internal IEnumerable<string> ListCompleted()
     {
@@ -41,6 +45,16 @@ internal sealed class EndedServicePlan(ClusterState before, ClusterState after, 
                     + $"give it {Key(ComposeNames.EveryDeploy)}; {Key(ComposeNames.OnChange)} silences this line";
         }
     }
+
+    /// <summary>It has exited under a rule that left it stopped, so nothing tells a seed from a worker.</summary>
+    private bool HasEndedBefore(Service service) => before.Services.GetValueOrDefault(service.Id) is { } old
+        && ComposeRules.Has(service.Spec.Labels, ComposeRules.Recycled) && !ComposeRules.Has(old.Spec.Labels, ComposeRules.Recycled)
+        && ReferenceEquals(old.Spec.TaskTemplate, service.Spec.TaskTemplate) && !Migrations.Includes(after, service)
+        && after.Tasks.IndexFor(service.Id).Templates.Any(template => template.DoneSlots > 0);
+
+    private static string DescribeEnded(Service service) =>
+        $"WARNING: {service.Spec.Name} has exited with 0 before this deploy, and counts as completed. If it is a worker, which is "
+        + $"restarted from now on, start it: orch service restart {ShellQuoting.Quote(service.Spec.Name)}";
 
     private static string DescribeStopped(Service service) =>
         $"WARNING: {service.Spec.Name} stays stopped, because a client has stopped its container. To replace it now: "

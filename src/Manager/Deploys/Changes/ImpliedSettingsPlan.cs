@@ -9,8 +9,8 @@ using Orchestrator.Shared.ProjectFiles;
 namespace Orchestrator.Manager.Deploys.Changes;
 
 /// <summary>
-/// Lets a setting that orch adds, and that makes no difference to the present tasks, wait for the service's next own change. It would
-/// otherwise restart a database for nothing, or run a seed again.
+/// Lets a setting that orch adds, and that the present tasks can do without, wait for the service's next own change. It would
+/// otherwise restart a database for nothing, run a seed again, or empty an anonymous volume.
 /// </summary>
 internal static class ImpliedSettingsPlan
 {
@@ -33,25 +33,27 @@ internal static class ImpliedSettingsPlan
     /// <summary>Returns the same instance if there is nothing to keep.</summary>
     private static ServiceSpec Keep(ClusterState state, Service old, ServiceSpec spec)
     {
-        // Without a policy the running tasks restart after every exit, which is all that the word means for them.
+        // Without a policy the running tasks restart after every exit, as the word says. But a seed that loops has to end.
         var gainsPolicy = old.Spec.TaskTemplate.RestartPolicy is null && spec.TaskTemplate.RestartPolicy is not null;
-        if (gainsPolicy && ComposeRules.Has(spec.Labels, ComposeRules.Recycled))
+        var keepsRunning = state.Tasks.IndexFor(old.Id).Counts.Complete == 0;
+        if (gainsPolicy && keepsRunning && ComposeRules.Has(spec.Labels, ComposeRules.Recycled))
             return spec with { TaskTemplate = spec.TaskTemplate with { RestartPolicy = null } };
         var hasOtherGroups = !ListGroups(old.Spec).ToHashSet(StringComparer.Ordinal).SetEquals(ListGroups(spec));
-        return hasOtherGroups && HasCompleted(state, old) ? WithGroupsOf(old.Spec, spec) : spec;
+        var hasAnonymousVolume = MountEdits.MountsOf(old.Spec).Any(mount => mount is { Type: "volume", Source: null or "" });
+        return hasOtherGroups && (hasAnonymousVolume || HasCompleted(state, old)) ? WithGroupsOf(old.Spec, spec) : spec;
     }
 
     private static bool HasCompleted(ClusterState state, Service service) =>
         state.Tasks.IndexFor(service.Id) is { Counts.Unfinished: 0 } tasks
         && (tasks.Templates.Any(template => template.DoneSlots > 0) || CompletedVersions.IsHeld(state, service));
 
-    private static IEnumerable<string> ListGroups(ServiceSpec spec) => PlacementGroup.ListMovable(spec).Select(group => group.Name);
+    private static IEnumerable<string> ListGroups(ServiceSpec spec) => PlacementGroup.List(spec.TaskTemplate).Select(group => group.Name);
 
     /// <summary>The group of the engine's socket brings Compose's labels.</summary>
     private static ServiceSpec WithGroupsOf(ServiceSpec old, ServiceSpec spec)
     {
-        spec = PlacementGroup.ListMovable(spec).Aggregate(spec, (member, group) => group.Remove(member));
-        spec = PlacementGroup.ListMovable(old).Aggregate(spec, (member, group) => group.Add(member));
+        spec = PlacementGroup.List(spec.TaskTemplate).Aggregate(spec, (member, group) => group.Remove(member));
+        spec = PlacementGroup.List(old.TaskTemplate).Aggregate(spec, (member, group) => group.Add(member));
         var container = spec.TaskTemplate.ContainerSpec!;
         var labels = container.Labels.Where(label => !IsOfCompose(label)).Concat(old.TaskTemplate.ContainerSpec!.Labels.Where(IsOfCompose));
         return spec with { TaskTemplate = spec.TaskTemplate with { ContainerSpec = container with { Labels = labels.ToDictionary() } } };

@@ -30,8 +30,13 @@ internal static class RecycleRule
             return true;
 
         // A deploy ends while a slow script still runs, but its earlier version has shown what it is.
-        var isKnownScript = slot.Any(Completion.IsDone) && ended.RanFor < OneShotRule.MaxRunTime;
+        var wasScript = slot.Any(IsEarlierScript) && !slot.Any(other => other.Status.IsRecycled);
+        var isKnownScript = wasScript && ended.RanFor < OneShotRule.MaxRunTime;
         return !isKnownScript && !IsOfRunningChange(draft, service, task);
+
+        // A restart by hand is the way to bring a worker back that has counted as completed.
+        bool IsEarlierScript(ServiceTask other) =>
+            Completion.IsDone(other) && other.RunTime < OneShotRule.MaxRunTime && other.Spec.ForceUpdate == task.Spec.ForceUpdate;
     }
 
     private static bool IsOfRunningChange(Draft draft, Service service, ServiceTask task)

@@ -12,7 +12,7 @@ public sealed class StackDeployTests
     private const string Distribution =
         """{"Descriptor":{"digest":"sha256:1111111111111111111111111111111111111111111111111111111111111111"}}""";
 
-    private const string DialectLine = "Stack hello has the dialect compose: without \"restart\", exit code 0 ends web";
+    private const string DialectLine = "Stack hello has the dialect compose: a service without \"restart\" that exits with 0 stays stopped (web)";
 
     private const string Nodes = """[{"ID":"node1","Spec":{},"Status":{"State":"ready","Addr":"10.0.0.1"}}]""";
 

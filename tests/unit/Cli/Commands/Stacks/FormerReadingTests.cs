@@ -49,10 +49,12 @@ public sealed class FormerReadingTests : IDisposable
         await AssertRunsAsync("db-app", "old", "--accept", "MeaningChanged");
     }
 
-    [Fact]
-    public async Task A_key_that_now_takes_effect_runs_no_seed_again()
+    [Theory]
+    [InlineData("""{"orch.compose":"keys,one-shot,slow-start"}""")]
+    [InlineData("{}")]
+    public async Task A_key_that_now_takes_effect_replaces_no_task_without_consent(string ofRelease)
     {
-        labels = """{"orch.compose":"keys,one-shot,slow-start"}""";
+        labels = ofRelease;
         await AssertRunsAsync("db-", "old");
         Write("compose.yml", Web.Replace("image: x", "image: x, container_name: seed", StringComparison.Ordinal) + "volumes: {v: {name: db-}}");
         await AssertRefusedAsync("app_web", "--accept MeaningChanged");
@@ -135,7 +137,7 @@ public sealed class FormerReadingTests : IDisposable
         engine.On("PUT /orch/stacks/app", "{}").On("GET /services", "[]")
             .On("GET /orch/stacks/app/env", $$"""{"Inputs":{"Files":[{{files}}]},"Env":[{{stored}}]}""")
             .On("GET /orch/stacks/app", $$"""
-                {"Services":[{"Name":"app_web","Labels":{{labels}},"TaskTemplate":{"ContainerSpec":{"Env":["PASSWORD={{password}}"],
+                {"Services":[{"Name":"app_web","Labels":{{labels}},"TaskTemplate":{"ContainerSpec":{"Image":"x","Env":["PASSWORD={{password}}"],
                   "Mounts":[{"Type":"volume","Source":"db-","Target":"/v"}] }, "Networks":[{"Aliases":["web"]}] } }]}
                 """);
         var ran = await Run.OrchAsync(
