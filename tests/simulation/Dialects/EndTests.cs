@@ -87,9 +87,10 @@ public sealed class EndTests : CheckoutScene
     public async Task The_implied_policy_alone_replaces_no_task_of_an_earlier_release()
     {
         await ReleaseAsync(Stated, worker: $"deploy: {{labels: {{{ComposeRules.Label}: keys}}}}");
-        var task = Assert.Single(TasksOf("worker")).Id;
+        await EndAsync("worker");
+        var running = TasksOf("worker").Single(task => task.IsServing).Id;
         await ReleaseAsync(Stated);
-        Assert.Equal(task, Assert.Single(TasksOf("worker")).Id);
+        Assert.Equal(running, TasksOf("worker").Single(task => task.IsServing).Id);
 
         await ReleaseAsync(Stated, worker: "environment: [V=2]");
         Assert.Equal(RestartCondition.OnFailure, Find("worker")!.Spec.TaskTemplate.RestartPolicy?.Condition);

@@ -2,6 +2,7 @@ using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.ProjectFiles;
@@ -17,7 +18,7 @@ internal static class ImpliedSettingsPlan
     internal static DeployStack KeepTasks(ClusterState state, DeployStack deploy)
     {
         var kept = deploy.Spec.Services
-            .Select(spec => state.ServiceIndex.Named(spec.Name) is { } old ? Keep(state, old, spec) : spec).ToList();
+            .Select(spec => state.ServiceIndex.Named(spec.Name) is { } old ? Keep(state, old, spec, deploy.At) : spec).ToList();
         if (kept.SequenceEqual(deploy.Spec.Services, ReferenceEqualityComparer.Instance))
             return deploy;
         var trial = CommandApplier.DryRun(state, deploy with { Spec = deploy.Spec with { Services = kept }, UserId = null });
@@ -31,17 +32,21 @@ internal static class ImpliedSettingsPlan
     }
 
     /// <summary>Returns the same instance if there is nothing to keep.</summary>
-    private static ServiceSpec Keep(ClusterState state, Service old, ServiceSpec spec)
+    private static ServiceSpec Keep(ClusterState state, Service old, ServiceSpec spec, DateTimeOffset now)
     {
         // Without a policy the running tasks restart after every exit, as the word says. But a seed that loops has to end.
         var gainsPolicy = old.Spec.TaskTemplate.RestartPolicy is null && spec.TaskTemplate.RestartPolicy is not null;
-        var keepsRunning = state.Tasks.IndexFor(old.Id).Counts.Complete == 0;
-        if (gainsPolicy && keepsRunning && ComposeRules.Has(spec.Labels, ComposeRules.Recycled))
+        if (gainsPolicy && ComposeRules.Has(spec.Labels, ComposeRules.Recycled) && !IsLooping(state, old, now))
             return spec with { TaskTemplate = spec.TaskTemplate with { RestartPolicy = null } };
         var hasOtherGroups = !ListGroups(old.Spec).ToHashSet(StringComparer.Ordinal).SetEquals(ListGroups(spec));
         var hasAnonymousVolume = MountEdits.MountsOf(old.Spec).Any(mount => mount is { Type: "volume", Source: null or "" });
         return hasOtherGroups && (hasAnonymousVolume || HasCompleted(state, old)) ? WithGroupsOf(old.Spec, spec) : spec;
     }
+
+    /// <summary>A program that outlasts the watch of a deploy would be restarted with the policy too.</summary>
+    private static bool IsLooping(ClusterState state, Service service, DateTimeOffset now) =>
+        state.Tasks.IndexFor(service.Id).Counts.Complete > 0 && state.Tasks.OfService(service.Id).All(task =>
+            (task.IsServing ? now - task.RunningSince : task.RunTime) < UpdateConfig.DefaultMonitor);
 
     private static bool HasCompleted(ClusterState state, Service service) =>
         state.Tasks.IndexFor(service.Id) is { Counts.Unfinished: 0 } tasks

@@ -33,7 +33,7 @@ public sealed class StackPathAccess(ISwarmNode node, AskNodes ask, TimeProvider 
         var (state, mounts) = (access.State, ListMounts(access.State, stack));
 
         // The errors of a failed deploy have hidden its warnings, so the next one names the held changes again.
-        return state.Deploys.GetValueOrDefault(stack)?.Status is { HasEnded: true, HasSucceeded: false }
+        return state.Deploys.GetValueOrDefault(stack)?.Status is { HasEnded: true, HasSucceeded: false } or { IsRollback: true }
             ? mounts with { Records = [.. mounts.Records.Select(record => record with { HeldBack = null })] }
             : mounts;
     }

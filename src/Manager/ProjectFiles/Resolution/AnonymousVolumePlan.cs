@@ -59,12 +59,19 @@ internal static class AnonymousVolumePlan
                 return null;
             }
 
-            if (!isKept && hasSameImage && !isAdded && IsAnonymousIn(deployed!, mount.Target))
+            // Only the same image shows which volumes the running tasks have.
+            var isInUse = known is null && !isAdded && deployed is not null && IsAnonymousIn(deployed, mount.Target)
+                && (hasSameImage || mounts.Contains(mount));
+            var rescue = $"To keep its files, copy them out first: orch cp {service.Name}.1:{mount.Target} .";
+            if (isInUse && hasSameImage && !isKept)
             {
-                context.Lines.Add($"The tasks of {service.Name} may have data in their anonymous volume at {mount.Target}, so it gets a "
-                    + "name only with the next image, or with \"x-orch: {data: follow}\". Until then each new task starts with an empty one");
+                context.Lines.Add($"Each new task of {service.Name} starts with an empty anonymous volume at {mount.Target}, until the next "
+                    + $"image gets a named one. {rescue}");
                 return null;
             }
+
+            if (isInUse)
+                context.Warnings.Add($"the new volume at {mount.Target} of {service.Name} does not get the files of its anonymous one");
 
             var slot = service.Mode.IsGlobal ? "" : "_{{.Task.Slot}}";
             var volume = known?.Source ?? (NewName(service.Name, mount.Target, mounts.Concat(implied)) + slot);

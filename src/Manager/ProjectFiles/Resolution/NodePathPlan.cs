@@ -20,10 +20,9 @@ internal static class NodePathPlan
         && path.Uses.Where(use => !use.Mount.ReadOnly && MountContext.CanStayOnOneNode(use.Service))
             .Any(use => FindGroup(use.Service, context) is null);
 
-    /// <summary>If every node has files there, the path is probably on shared storage.</summary>
     internal static void WarnOfSplit(BoundPath path, IReadOnlyList<PathReport> filled, MountContext context)
     {
-        if (filled.Count > 1 && filled.Count < path.Responses)
+        if (filled.Count > 1)
         {
             context.Warnings.Add($"{path.NodeSource} has files on the nodes {string.Join(", ", filled.Select(node => node.Hostname))}, "
                 + $"and only those on {filled[0].Hostname} are used");

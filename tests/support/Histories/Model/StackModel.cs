@@ -139,6 +139,11 @@ internal sealed class StackModel
         if (only is not null && lacksDatabase)
             return null;
 
+        // The worker shares a volume with the web service, and the two must agree on its settings.
+        var hasOtherSettings = (project.HasBackups, project.HasCopies) != (Deployed.HasBackups, Deployed.HasCopies);
+        if (only is not null && hasOtherSettings && Running.Contains("worker"))
+            return null;
+
         // A backup that would leave out a node's path is refused.
         if (project.HasBackups && project.Mounts.Values.Any(mount => mount is { Kind: SourceKind.NodePath, Follows: false }))
             return null;

@@ -24,4 +24,13 @@ public sealed class UnpinnedPathTests : MountScene
 
         Assert.Equal(isPinned, PlacementGroup.FindPinned(Spec.Services[0].TaskTemplate) is not null);
     }
+
+    [Fact]
+    public async Task A_volume_that_is_filled_from_one_of_several_nodes_names_them()
+    {
+        for (var node = 0; node < Nodes.Count; node++)
+            Nodes[node] = Nodes[node] with { Paths = [new("/srv/data") { HasContent = true }] };
+        var text = await DeployAsync("services: {web: {image: web, volumes: [{type: bind, source: /srv/data, target: /d, x-orch: {data: follow}}]}}");
+        Assert.Contains("host-a, host-b", text, StringComparison.Ordinal);
+    }
 }
