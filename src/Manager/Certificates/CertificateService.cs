@@ -27,7 +27,8 @@ internal sealed class CertificateService(ICluster cluster, TimeProvider time, IL
         var role = Admit(Security(state), request);
         var node = Named(request.Csr);
         if (!state.Nodes.ContainsKey(node))
-            await JoinAsync(node, role, request, stop);        return Certify(cluster.Current, node, request.Csr);
+            await JoinAsync(node, role, request, stop);
+        return Certify(cluster.Current, node, request.Csr);
     }
 
     public async Task<IssueReply> RenewAsync(RenewRequest request, PeerIdentity peer, CancellationToken stop) =>

@@ -27,24 +27,24 @@ internal sealed class HostGroupPlan(ClusterState state, string stack, StackPaths
     /// <summary>Its constraints are added to the services later, and may exclude the server.</summary>
     internal UserSpec? Deployer { get; init; }
 
-    internal GroupedServices Plan(List<ServiceSpec> services)
+    internal PlannedServices Plan(List<ServiceSpec> services)
     {
         if (Dialect.Find(paths.Dialect) is not { AssumesOneHost: true })
-            return new(services, [], []);
-        List<GroupedServices> steps = [JoinServer(services)];
+            return new(services, new());
+        List<PlannedServices> steps = [JoinServer(services)];
         foreach (var tool in tools.Tools)
             steps.Add(JoinTool(steps[^1].Services, tool));
         var grouped = steps[^1].Services;
         return state.Nodes.Count > 1
-            ? new(grouped, [.. steps.SelectMany(step => step.Lines)], [.. steps.SelectMany(step => step.Warnings), .. tools.Warn(grouped)])
-            : new(grouped, [], []);
+            ? new(grouped, MountMessages.Join([.. steps.Select(step => step.Messages), new() { Warnings = [.. tools.Warn(grouped)] }]))
+            : new(grouped, new());
     }
 
     /// <summary>A service that a command gives more replicas leaves its stack's group, because they may need the same ports.</summary>
     internal static ServiceSpec ReleaseReplicas(ServiceSpec service) =>
         IsSingle(service) ? service : FindGroup(service, GroupNameOf(StackNames.FromLabels(service.Labels)))?.Remove(service) ?? service;
 
-    private GroupedServices JoinServer(List<ServiceSpec> services)
+    private PlannedServices JoinServer(List<ServiceSpec> services)
     {
         var name = GroupNameOf(stack);
         var isUsable = state.Nodes.TryGetValue(server, out var node) && NodeFit.TakesVolumes(node)
@@ -58,10 +58,10 @@ internal sealed class HostGroupPlan(ClusterState state, string stack, StackPaths
             + $"{WayOut}, as two that listen on one port have to be");
     }
 
-    private GroupedServices JoinTool(List<ServiceSpec> services, ServiceSpec tool)
+    private PlannedServices JoinTool(List<ServiceSpec> services, ServiceSpec tool)
     {
         if (!services.Exists(service => tools.ShareNetwork(service, tool)))
-            return new(services, [], []);
+            return new(services, new());
         var risk = $"may run on a node where {tool.Name} does not find it through docker.sock";
         var toolStack = StackNames.FromLabels(tool.Labels);
 
@@ -74,12 +74,12 @@ internal sealed class HostGroupPlan(ClusterState state, string stack, StackPaths
             $"The services on a network of {tool.Name} ({added}) run and move with it, because it looks for containers through "
             + $"docker.sock; {WayOut}");
 
-        GroupedServices Warn(string advice) => new(services, [], [$"this stack {risk}: {advice}"]);
+        PlannedServices Warn(string advice) => new(services, new() { Warnings = [$"this stack {risk}: {advice}"] });
     }
 
     /// <summary>Services that share a volume join together, so that the first of them starts on the right node.</summary>
     /// <param name="describe">Makes the line for the user of the names of the new members.</param>
-    private GroupedServices Join(
+    private PlannedServices Join(
         List<ServiceSpec> services, PlacementGroup group, Func<ServiceSpec, bool> needs, string risk, Func<string, string> describe)
     {
         var (members, added, warnings) = (new HashSet<string>(StringComparer.Ordinal), new List<string>(), new List<string>());
@@ -96,7 +96,7 @@ internal sealed class HostGroupPlan(ClusterState state, string stack, StackPaths
         }
 
         var grouped = services.ConvertAll(service => members.Contains(service.Name) ? group.Add(service) : service);
-        return new(grouped, added.Count > 0 ? [describe(string.Join(", ", added))] : [], warnings);
+        return new(grouped, new() { Lines = added.Count > 0 ? [describe(string.Join(", ", added))] : [], Warnings = warnings });
     }
 
     private string? FindReasonAgainst(ServiceSpec service, List<ServiceSpec> peers, PlacementGroup group)

@@ -29,7 +29,13 @@ internal static class AnonymousVolumePlan
             || ListImplied(deployed.Mounts, declared).Count > 0;
     }
 
-    internal static ServiceSpec Plan(ServiceSpec service, MountContext context)
+    internal static PlannedServices Plan(List<ServiceSpec> services, MountContext context)
+    {
+        var messages = new MountMessages();
+        return new(services.ConvertAll(service => NameVolumes(service, context, messages)), messages);
+    }
+
+    private static ServiceSpec NameVolumes(ServiceSpec service, MountContext context, MountMessages messages)
     {
         var mounts = MountEdits.MountsOf(service).ToList();
         var deployed = context.FindDeployed(service);
@@ -52,7 +58,7 @@ internal static class AnonymousVolumePlan
             {
                 if (!service.Mode.IsJob && !hasSameImage)
                 {
-                    context.Lines.Add($"Each task of {service.Name} starts with an empty anonymous volume at {mount.Target}, because its "
+                    messages.Lines.Add($"Each task of {service.Name} starts with an empty anonymous volume at {mount.Target}, because its "
                         + "tasks come and go; a mount there with \"x-orch: {data: follow}\" keeps it");
                 }
 
@@ -65,18 +71,18 @@ internal static class AnonymousVolumePlan
             var rescue = $"To keep its files, copy them out first: orch cp {service.Name}.1:{mount.Target} .";
             if (isInUse && hasSameImage && !isKept)
             {
-                context.Lines.Add($"Each new task of {service.Name} starts with an empty anonymous volume at {mount.Target}, until the next "
+                messages.Lines.Add($"Each new task of {service.Name} starts with an empty anonymous volume at {mount.Target}, until the next "
                     + $"image gets a named one. {rescue}");
                 return null;
             }
 
             if (isInUse)
-                context.Warnings.Add($"the new volume at {mount.Target} of {service.Name} does not get the files of its anonymous one");
+                messages.Warnings.Add($"the new volume at {mount.Target} of {service.Name} does not get the files of its anonymous one");
 
             var slot = service.Mode.IsGlobal ? "" : "_{{.Task.Slot}}";
             var volume = known?.Source ?? (NewName(service.Name, mount.Target, mounts.Concat(implied)) + slot);
             if (known is null)
-                context.Lines.Add($"The anonymous volume at {mount.Target} of {service.Name} is the volume {VolumeMounts.Render(volume, new(""), "", 1)}");
+                messages.Lines.Add($"The anonymous volume at {mount.Target} of {service.Name} is the volume {VolumeMounts.Render(volume, new(""), "", 1)}");
             var own = context.Volume(volume, mount.Target, [(PathMounts.AnonymousLabel, "true"), .. MountContext.Labels(written)]);
             var options = (mount.VolumeOptions ?? new()) with { Labels = own.VolumeOptions!.Labels };
             return mount with { Source = volume, VolumeOptions = options };

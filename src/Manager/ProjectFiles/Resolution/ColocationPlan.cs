@@ -9,7 +9,7 @@ internal static class ColocationPlan
 {
     private const string ComposeLabel = "com.docker.compose.";
 
-    internal static List<ServiceSpec> Plan(List<ServiceSpec> services, MountContext context) =>
+    internal static PlannedServices Plan(List<ServiceSpec> services, MountContext context) =>
         ForEngine(ForNetworks(services, context), context);
 
     /// <summary>A global service has a task on every node, so a service that joins its namespaces can run anywhere.</summary>
@@ -33,35 +33,36 @@ internal static class ColocationPlan
     /// A container that has the engine's socket looks for the others there, and by Compose's labels. In a file for Swarm it
     /// knows of other nodes.
     /// </summary>
-    private static List<ServiceSpec> ForEngine(List<ServiceSpec> services, MountContext context)
+    private static PlannedServices ForEngine(List<ServiceSpec> services, MountContext context)
     {
+        var messages = new MountMessages();
         var user = services.Find(service => NodePaths.FindSocket(service) is not null);
         if (user is null || services.Count == 1)
-            return services;
+            return new(services, messages);
         var written = context.FindStated(NodePaths.FindSocket(user)!.Source);
         var group = PlacementGroup.CreateMovable($"{context.Stack}_engine-group", context.Stack);
         if (written is { IsLocal: true })
-            return services;
+            return new(services, messages);
         var isWanted = Dialect.Find(context.Paths.Dialect) is { AssumesOneHost: true } || written is { AsksForVolume: true };
         if (!isWanted)
         {
             if (context.FindDeployed(user) is null)
             {
-                context.Lines.Add($"Service {user.Name} sees only its own node's containers through docker.sock; "
+                messages.Lines.Add($"Service {user.Name} sees only its own node's containers through docker.sock; "
                     + "\"x-orch: {data: follow}\" on that mount keeps the stack on one node");
             }
 
-            return services;
+            return new(services, messages);
         }
 
         if (!context.Deployed.Services.SelectMany(one => PlacementGroup.List(one.Mounts)).Any(known => known.Name == group.Name))
         {
-            context.Lines.Add($"The stack runs on one node and moves as a whole, because {user.Name} looks for containers through "
+            messages.Lines.Add($"The stack runs on one node and moves as a whole, because {user.Name} looks for containers through "
                 + "docker.sock; \"x-orch: {data: local}\" on that mount lets it spread");
         }
 
-        return services.ConvertAll(service =>
-            WithComposeLabels(MountContext.CanStayOnOneNode(service) ? group.Add(service) : service, context));
+        var grouped = services.ConvertAll(service => MountContext.CanStayOnOneNode(service) ? group.Add(service) : service);
+        return new(grouped.ConvertAll(service => WithComposeLabels(service, context)), messages);
     }
 
     private static ServiceSpec WithComposeLabels(ServiceSpec service, MountContext context)

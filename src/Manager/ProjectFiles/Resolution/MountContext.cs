@@ -5,7 +5,7 @@ using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Manager.ProjectFiles.Resolution;
 
-/// <summary>The inputs that all plans for the mounts of one deploy share, and the messages that they leave for the user.</summary>
+/// <summary>The inputs that all plans for the mounts of one deploy share.</summary>
 internal sealed class MountContext(string stack, StackPaths paths, StackMounts deployed)
 {
     internal string Stack => stack;
@@ -13,14 +13,6 @@ internal sealed class MountContext(string stack, StackPaths paths, StackMounts d
     internal StackPaths Paths => paths;
 
     internal StackMounts Deployed => deployed;
-
-    /// <summary>Each says what a path or a service has become.</summary>
-    internal List<string> Lines { get; } = [];
-
-    internal List<string> Warnings { get; } = [];
-
-    /// <summary>Each refuses the deploy.</summary>
-    internal List<string> Problems { get; } = [];
 
     internal static bool IsAutoscaled(ServiceSpec service) => AutoscaleOptions.Effective(service)?.Max > 1;
 

@@ -19,9 +19,6 @@ internal sealed record MountResolution(StackSpec Spec, MountDryRun DryRun, IRead
     public required IReadOnlyList<string> UnreadImages { get; init; }
 }
 
-/// <summary>Services with the placement groups that a plan has given them, and the plan's messages for the user.</summary>
-internal sealed record GroupedServices(List<ServiceSpec> Services, IReadOnlyList<string> Lines, IReadOnlyList<string> Warnings);
-
 /// <summary>
 /// Gives the services of a request the mounts that <see cref="SourcePlan"/> decides on. A manager runs it.
 /// </summary>
@@ -35,6 +32,9 @@ internal sealed class MountResolver
     private readonly List<ServiceSpec> stated;
     private readonly SourcePlan sources;
 
+    /// <summary>Those of the conversion of the mounts. The other plans return theirs.</summary>
+    private readonly MountMessages messages = new();
+
     public MountResolver(string stack, StackSpec spec, StackMounts deployed)
     {
         (this.spec, context) = (spec, new(stack, spec.Paths ?? new(), deployed));
@@ -43,7 +43,7 @@ internal sealed class MountResolver
     }
 
     /// <summary>Adds the groups that depend on the cluster's nodes and on other stacks, which only a manager knows.</summary>
-    public Func<List<ServiceSpec>, GroupedServices> PlanHostGroups { get; init; } = services => new(services, [], []);
+    public Func<List<ServiceSpec>, PlannedServices> PlanHostGroups { get; init; } = services => new(services, new());
 
     /// <summary>The paths and volumes that the nodes must inspect, or null when the stack needs no inspection.</summary>
     public PathQuery? Query => sources.Query is not { Paths.Count: 0, Volumes.Count: 0 } ? sources.Query : null;
@@ -68,9 +68,8 @@ internal sealed class MountResolver
 
     public MountResolution Resolve(IReadOnlyList<PathReport> reports)
     {
-        var grouped = ResolvePaths(reports);
-        var services = VolumeDefaultsPlan.Plan(grouped.Services, context).GetRange(0, spec.Services.Count);
-        services.ForEach(service => ReplicaVolumePlan.Describe(service, grouped.Services, context));
+        var (planned, told) = PlanServices(reports);
+        var services = planned.GetRange(0, spec.Services.Count);
         var uses = services.SelectMany(one => MountEdits.MountsOf(one).InContainer(), (service, mount) => new PathUse(service, mount))
             .ToLookup(use => PathMounts.Label(use.Mount, PathMounts.PathLabel)?.TrimEnd('/'), StringComparer.Ordinal);
         var folders = sources.Folders.Where(folder => uses.Contains(folder.Place)).Select(folder => Complete(folder, uses[folder.Place]))
@@ -84,29 +83,35 @@ internal sealed class MountResolver
         });
         return new(
             spec with { Services = services, Paths = null },
-            new() { Folders = folders, Problems = [.. context.Problems.Distinct(StringComparer.Ordinal)] },
+            new() { Folders = folders, Problems = [.. told.Problems.Distinct(StringComparer.Ordinal)] },
             [.. sent, .. ofNodes, .. sources.Aliases])
         {
-            Lines = [.. context.Lines, .. grouped.Lines], Sources = context.Paths.Sources,
-            Warnings = [.. context.Warnings.Distinct(StringComparer.Ordinal).Concat(grouped.Warnings).Select(text => $"WARNING: {text}")],
+            Lines = told.Lines, Sources = context.Paths.Sources,
+            Warnings = [.. told.Warnings.Distinct(StringComparer.Ordinal).Select(text => $"WARNING: {text}")],
             UnreadImages = [.. services.Where(one => AnonymousVolumePlan.IsLeftToNodes(one, context)).Select(one => one.Name)],
         };
     }
 
-    private GroupedServices ResolvePaths(IReadOnlyList<PathReport> reports)
+    /// <summary>Runs the plans in turn, also for the services that the deploy skips.</summary>
+    private PlannedServices PlanServices(IReadOnlyList<PathReport> reports)
     {
-        sources.Decide(reports);
+        var ofSources = sources.Decide(reports);
         var asked = sources.OfNodes.Concat(sources.Travelling).Where(path => sources.Query.Paths.Contains(path.NodeSource));
         if (asked.Any(path => path is { IsDeployedAsBind: false, IsWritable: true }))
         {
-            context.Warnings.AddRange(reports.Where(node => node.Problem is not null)
+            messages.Warnings.AddRange(reports.Where(node => node.Problem is not null)
                 .Select(node => $"node {node.Hostname} may have files in the stack's new paths, which are then not used: {node.Problem}"));
         }
 
-        var services = stated.ConvertAll(service => AnonymousVolumePlan.Plan(
-            MountEdits.WithMounts(service, MountEdits.MountsOf(service).SelectMany(mount => Convert(service, mount))), context));
-        var grouped = PlanHostGroups(ColocationPlan.Plan(services, context));
-        return grouped with { Services = NodePathPlan.Plan(grouped.Services, sources.OfNodes, context) };
+        var converted = stated.ConvertAll(service =>
+            MountEdits.WithMounts(service, MountEdits.MountsOf(service).SelectMany(mount => Convert(service, mount))));
+        var (named, ofNames) = AnonymousVolumePlan.Plan(converted, context);
+        var (colocated, ofColocation) = ColocationPlan.Plan(named, context);
+        var (grouped, ofHosts) = PlanHostGroups(colocated);
+        var (pinned, ofPaths) = NodePathPlan.Plan(grouped, sources.OfNodes, context);
+        var (services, ofDefaults) = VolumeDefaultsPlan.Plan(pinned, context);
+        var ofReplicas = services.Take(spec.Services.Count).Select(service => ReplicaVolumePlan.Describe(service, pinned, context));
+        return new(services, MountMessages.Join([ofSources, messages, ofNames, ofColocation, ofPaths, ofDefaults, .. ofReplicas, ofHosts]));
     }
 
     /// <summary>The mount of a folder also gets the volumes below it. So all services see the same files, as on one host.</summary>
@@ -133,7 +138,7 @@ internal sealed class MountResolver
         var alias = sources.Aliases.Find(record => record.Source == mount.Source);
         var isNewName = alias is not null && alias.Volume != mount.Source;
         if (isNewName && !context.Deployed.Records.Any(record => (record.Source, record.Volume) == (alias!.Source, alias.Volume)))
-            context.Lines.Add($"Volume {mount.Source} of {service.Name} has the name {alias!.Volume} in this cluster");
+            messages.Lines.Add($"Volume {mount.Source} of {service.Name} has the name {alias!.Volume} in this cluster");
         if (alias?.NodePath is not null)
             mount = mount with { VolumeOptions = (mount.VolumeOptions ?? new()) with { NoCopy = true } };
         return MountEdits.WithLabels(
@@ -166,9 +171,9 @@ internal sealed class MountResolver
             return source with { Settings = new Dictionary<string, string>() };
         var reason = $"its data is in the volume {folder.Record.Volume} of {folder.Place}";
         if (first.Place != folder.Place)
-            context.Warnings.Add($"the x-orch of {first.Place} applies to more than that path, because {reason}");
+            messages.Warnings.Add($"the x-orch of {first.Place} applies to more than that path, because {reason}");
         foreach (var other in asking.Where(path => path.Stated.Settings.Except(first.Stated.Settings).Any()))
-            context.Problems.Add($"{other.Stated.At}: {other.Place} needs the same x-orch as {first.Place}, because {reason}");
+            messages.Problems.Add($"{other.Stated.At}: {other.Place} needs the same x-orch as {first.Place}, because {reason}");
         return source with { Settings = first.Stated.Settings };
     }
 

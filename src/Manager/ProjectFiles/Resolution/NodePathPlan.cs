@@ -20,12 +20,13 @@ internal static class NodePathPlan
         && path.Uses.Where(use => !use.Mount.ReadOnly && MountContext.CanStayOnOneNode(use.Service))
             .Any(use => FindGroup(use.Service, context) is null);
 
-    internal static void WarnOfSplit(BoundPath path, IReadOnlyList<PathReport> filled, MountContext context)
+    /// <param name="filled">The nodes that have files there, the chosen one first.</param>
+    internal static IEnumerable<string> WarnOfSplit(BoundPath path, IReadOnlyList<PathReport> filled)
     {
         if (filled.Count > 1)
         {
-            context.Warnings.Add($"{path.NodeSource} has files on the nodes {string.Join(", ", filled.Select(node => node.Hostname))}, "
-                + $"and only those on {filled[0].Hostname} are used");
+            yield return $"{path.NodeSource} has files on the nodes {string.Join(", ", filled.Select(node => node.Hostname))}, "
+                + $"and only those on {filled[0].Hostname} are used";
         }
     }
 
@@ -44,8 +45,9 @@ internal static class NodePathPlan
     }
 
     /// <summary>Services that share a path or a volume get one group. Two could be put on different nodes, and neither can move.</summary>
-    internal static List<ServiceSpec> Plan(List<ServiceSpec> services, IReadOnlyList<BoundPath> paths, MountContext context)
+    internal static PlannedServices Plan(List<ServiceSpec> services, IReadOnlyList<BoundPath> paths, MountContext context)
     {
+        var messages = new MountMessages();
         var data = paths.Where(path => !path.Stated.IsLocal && !NodePaths.IsOfSystem(path.NodeSource)).ToList();
         var groups = new Dictionary<string, PlacementGroup>(StringComparer.Ordinal);
         foreach (var members in ServiceGroups.Connect(services, service => Keys(service, data)))
@@ -60,17 +62,19 @@ internal static class NodePathPlan
             var kept = uses.Where(one => one.Use.Deployed is not null).Select(one => one.Use.Service).DistinctBy(service => service.Name)
                 .Where(service => FindGroup(service, context) is not null)
                 .ToDictionary(service => service.Name, service => FindGroup(service, context)!, StringComparer.Ordinal);
-            var shared = kept.Values.FirstOrDefault() ?? CreateGroup(members, [.. uses.Select(one => one.Path).Distinct()], context);
+            var shared = kept.Values.FirstOrDefault()
+                ?? CreateGroup(members, [.. uses.Select(one => one.Path).Distinct()], context, messages);
             foreach (var service in uses.Select(one => one.Use.Service))
                 groups[service.Name] = kept.GetValueOrDefault(service.Name, shared);
         }
 
         foreach (var path in paths.Where(path => path is { IsOnNoNode: true, IsDeployedAsBind: false, Stated.MayCreate: false }))
-            context.Problems.Add($"{path.Stated.At}: no node has the path {path.NodeSource}: create it there, or set bind.create_host_path");
+            messages.Problems.Add($"{path.Stated.At}: no node has the path {path.NodeSource}: create it there, or set bind.create_host_path");
         foreach (var path in paths.Where(path => !NodePaths.IsOfSystem(path.NodeSource)))
-            Describe(path, groups, context);
-        return services.ConvertAll(service => WithLocalPaths(service, paths)).ConvertAll(service =>
+            Describe(path, groups, context, messages);
+        var planned = services.ConvertAll(service => WithLocalPaths(service, paths)).ConvertAll(service =>
             groups.TryGetValue(service.Name, out var group) ? Join(service, group, data) : service);
+        return new(planned, messages);
     }
 
     private static ServiceSpec Join(ServiceSpec service, PlacementGroup group, List<BoundPath> data)
@@ -119,7 +123,8 @@ internal static class NodePathPlan
     private static PlacementGroup? FindGroup(ServiceSpec service, MountContext context) => PlacementGroup
         .List(context.FindDeployed(service)?.Mounts ?? []).FirstOrDefault(group => group.Path is not null)?.ForNewMember(context.Stack);
 
-    private static PlacementGroup CreateGroup(List<ServiceSpec> members, List<BoundPath> paths, MountContext context)
+    private static PlacementGroup CreateGroup(
+        List<ServiceSpec> members, List<BoundPath> paths, MountContext context, MountMessages messages)
     {
         var first = paths.Find(path => path.IsWritable) ?? paths[0];
         var name = $"{context.Stack}_path-{MountEdits.Slug(first.NodeSource)}";
@@ -129,13 +134,13 @@ internal static class NodePathPlan
         if (choices.Count > 0 && node is null)
         {
             var holders = choices.Select(one => $"{one.Path.NodeSource} ({string.Join(", ", one.Nodes.Select(holder => holder.Hostname))})");
-            context.Problems.Add($"{first.Stated.At}: services that run together need these paths, and no node has them all: "
+            messages.Problems.Add($"{first.Stated.At}: services that run together need these paths, and no node has them all: "
                 + string.Join(", ", holders));
         }
 
         var filled = choices.Where(one => node is not null && one.Path.IsWritable && Rank(one.Path).First().Status.HasContent);
         foreach (var (path, nodes) in filled)
-            WarnOfSplit(path, [.. nodes.OrderBy(other => other != node)], context);
+            messages.Warnings.AddRange(WarnOfSplit(path, [.. nodes.OrderBy(other => other != node)]));
         return MayLeavePaths(members, paths)
             ? PlacementGroup.CreateMovable($"{name}-group", context.Stack, node?.NodeId, first.NodeSource)
             : PlacementGroup.CreatePinned(name, context.Stack, node?.NodeId, first.NodeSource);
@@ -157,7 +162,7 @@ internal static class NodePathPlan
     private static List<PathReport> Best(BoundPath path) =>
         [.. Rank(path).GroupBy(holder => Weight(holder.Status), holder => holder.Node).FirstOrDefault() ?? Enumerable.Empty<PathReport>()];
 
-    private static void Describe(BoundPath path, Dictionary<string, PlacementGroup> groups, MountContext context)
+    private static void Describe(BoundPath path, Dictionary<string, PlacementGroup> groups, MountContext context, MountMessages messages)
     {
         var isGrouped = path.Uses.All(use => groups.ContainsKey(use.Service.Name));
         var lacksGroup = !isGrouped && path.Uses.All(use => MountContext.CanStayOnOneNode(use.Service));
@@ -167,16 +172,16 @@ internal static class NodePathPlan
             var mayBeLeft = path.Uses.Any(use => groups.GetValueOrDefault(use.Service.Name) is { IsPinned: false });
             var stay = path.IsWritable ? "; its users stay on that node, or with \"x-orch: {data: follow}\" it becomes a volume" : "";
             var owner = isGrouped && !mayBeLeft ? $"one node{stay}" : "each node that runs its users";
-            context.Lines.Add($"Path {path.Place} is {path.NodeSource} of {owner}");
+            messages.Lines.Add($"Path {path.Place} is {path.NodeSource} of {owner}");
             if (mayBeLeft && mayHaveData)
             {
-                context.Warnings.Add($"the files in {path.NodeSource} stay behind when its users fail over or move with their volumes: give "
+                messages.Warnings.Add($"the files in {path.NodeSource} stay behind when its users fail over or move with their volumes: give "
                     + "the mount \"x-orch: {data: follow, copies: 1}\" to take them along, or \"data: local\" to accept that");
             }
         }
         else if (mayHaveData && lacksGroup)
         {
-            context.Lines.Add($"Path {path.Place} stays {path.NodeSource} of each node, so a task that moves leaves its data behind: give "
+            messages.Lines.Add($"Path {path.Place} stays {path.NodeSource} of each node, so a task that moves leaves its data behind: give "
                 + "the mount \"x-orch: {data: follow}\" to make it a volume, or \"data: local\" if every node has the data");
         }
     }

@@ -18,6 +18,7 @@ internal sealed class SourcePlan
     private readonly IReadOnlyList<ServiceSpec> services;
     private readonly List<BoundPath> paths;
     private readonly List<MountRecord> records;
+    private readonly MountMessages messages = new();
     private IReadOnlyList<PathReport> reports = [];
 
     internal SourcePlan(IReadOnlyList<ServiceSpec> services, MountContext context)
@@ -45,7 +46,7 @@ internal sealed class SourcePlan
     /// <summary>The named volumes whose data is under another name, or comes from a node's path.</summary>
     internal List<MountRecord> Aliases { get; } = [];
 
-    internal void Decide(IReadOnlyList<PathReport> responses)
+    internal MountMessages Decide(IReadOnlyList<PathReport> responses)
     {
         reports = responses;
         foreach (var path in paths.Select(Locate))
@@ -66,6 +67,8 @@ internal sealed class SourcePlan
             else
                 AddDriverAlias(uses.Key, uses.First().Mount);
         }
+
+        return messages;
     }
 
     /// <summary>The innermost volume that has the place.</summary>
@@ -131,7 +134,7 @@ internal sealed class SourcePlan
         var isStillMounted = paths.Exists(path => path.Place == former.Source)
             || services.SelectMany(MountEdits.MountsOf).Any(mount => mount.Source == former.Source);
         if (isStillMounted && own is null)
-            context.Problems.Add($"{stated.At}: moved_from names {name}, which the file still mounts: give all its mounts the new source");
+            messages.Problems.Add($"{stated.At}: moved_from names {name}, which the file still mounts: give all its mounts the new source");
         if (isStillMounted)
             return null;
         return former.Kind == MountKind.Anonymous ? former with { Volume = FirstSlotOf(former) } : former;
@@ -192,7 +195,7 @@ internal sealed class SourcePlan
         var mayHaveData = record.Users.Any(user => !user.ReadOnly) || Overlapping(path.Place).Any(other => other.IsWritable);
         if (!mayHaveData)
             return own;
-        context.Warnings.Add($"nothing of {path.Place} is sent, because its data is in {nodePath} of a node: "
+        messages.Warnings.Add($"nothing of {path.Place} is sent, because its data is in {nodePath} of a node: "
             + "\"x-orch: {data: follow}\" on its mount makes it a volume, which later deploys update");
         return recorded;
     }
@@ -204,7 +207,7 @@ internal sealed class SourcePlan
         if (IsRecordedAsTravelling(path) || path.Stated.AsksForVolume)
             return true;
         if (path.Stated.Error is { } error && path.Holders.Count == 0)
-            context.Problems.Add($"{path.Stated.At}: {path.Place} cannot be sent: {error}");
+            messages.Problems.Add($"{path.Stated.At}: {path.Place} cannot be sent: {error}");
         if (path.Stated is { Place: null } or { Entry: CheckoutEntry.Unsendable })
             return false;
         if (path.Uses.Any(use => use.Mount.BindOptions?.Propagation is not (null or "private" or "rprivate")))
@@ -248,7 +251,7 @@ internal sealed class SourcePlan
             var files = isUnwritten ? FindFiles(record.Source)?.Files : null;
             Folders.Add(new(record with { Files = files ?? record.Files }) { IsNew = files is not null });
             if (!Travelling.Exists(path => Contains(record, path.Place)))
-                context.Lines.Add($"{Folders[^1].Subject} stays the volume {record.Volume}, because its data is there");
+                messages.Lines.Add($"{Folders[^1].Subject} stays the volume {record.Volume}, because its data is there");
         }
     }
 
@@ -288,12 +291,12 @@ internal sealed class SourcePlan
         var record = Describe(MountKind.Folder, path, files) with { Volume = name };
         if (NodePathPlan.Rank(path).Where(holder => holder.Status.HasContent).ToList() is [var (node, status), ..] holders)
         {
-            NodePathPlan.WarnOfSplit(path, [.. holders.Select(holder => holder.Node)], context);
+            messages.Warnings.AddRange(NodePathPlan.WarnOfSplit(path, [.. holders.Select(holder => holder.Node)]));
             var fileName = status.IsFile ? NameOf(path.NodeSource) : null;
             record = record with { NodePath = path.NodeSource, Node = node.NodeId, FileName = fileName, Files = null };
-            context.Lines.Add($"{new PlannedFolder(record).Subject} is the volume {name}, filled once from {path.NodeSource} of its node");
+            messages.Lines.Add($"{new PlannedFolder(record).Subject} is the volume {name}, filled once from {path.NodeSource} of its node");
             if (path.IsInCheckout && path.NodeSource != path.Source)
-                context.Warnings.Add($"nothing of {path.Place} is sent yet, because its volume begins with the node's files: deploy again");
+                messages.Warnings.Add($"nothing of {path.Place} is sent yet, because its volume begins with the node's files: deploy again");
         }
 
         Folders.Add(new(record) { IsNew = true });
@@ -318,7 +321,7 @@ internal sealed class SourcePlan
             ?? records.Find(record => record.Kind == MountKind.Volume && record.Source == name && record.Volume != DeviceName(name));
         var alias = new MountRecord(MountKind.Volume, name) { Volume = known?.Volume, NodePath = known?.NodePath, Node = known?.Node };
         if (known is { Kind: MountKind.NodePath, Node: null })
-            context.Problems.Add($"{stated!.At}: {known.Source} is a path of each node: give its mount \"x-orch: {{data: follow}}\" first");
+            messages.Problems.Add($"{stated!.At}: {known.Source} is a path of each node: give its mount \"x-orch: {{data: follow}}\" first");
         else if (known is not null || !context.Paths.FixedVolumes.Contains(name))
             Aliases.Add(alias with { Volume = alias.Volume ?? NewName(name, name, uses) });
     }
@@ -339,7 +342,7 @@ internal sealed class SourcePlan
         if (VolumeDrivers.PluginOf(mount) is null && !context.Paths.FixedVolumes.Contains(name))
             Aliases.Add(alias);
         else if (isFolder)
-            context.Problems.Add($"volume {name} exists without a driver or its options: give the new volume another name");
+            messages.Problems.Add($"volume {name} exists without a driver or its options: give the new volume another name");
     }
 
     /// <summary>A source takes over the volume with its name only if the same service has had that volume at the same target.</summary>

@@ -10,11 +10,11 @@ internal static class VolumeDefaultsPlan
 {
     private const string LocalAdvice = "If it needs no backup, give it \"x-orch: {data: local}\"";
 
-    internal static List<ServiceSpec> Plan(List<ServiceSpec> services, MountContext context)
+    internal static PlannedServices Plan(List<ServiceSpec> services, MountContext context)
     {
-        var defaults = context.Paths.VolumeDefaults;
+        var (defaults, messages) = (context.Paths.VolumeDefaults, new MountMessages());
         if (defaults.Count == 0)
-            return services;
+            return new(services, messages);
         var pinned = ServiceGroups.Connect(services, ServiceGroups.VolumesOf)
             .Where(group => group.Exists(service => PlacementGroup.FindPinned(service.TaskTemplate) is not null))
             .SelectMany(group => group).Select(service => service.Name).ToHashSet(StringComparer.Ordinal);
@@ -28,12 +28,12 @@ internal static class VolumeDefaultsPlan
         foreach (var (subject, reason) in policy is { Copies: > 0 } or { Backup: not null } ? gaps : [])
         {
             if (policy.Backup is not null && unsaved.Contains(subject))
-                context.Problems.Add($"the backup of x-orch.volumes would leave out {subject}: {reason}. {LocalAdvice}");
+                messages.Problems.Add($"the backup of x-orch.volumes would leave out {subject}: {reason}. {LocalAdvice}");
             else
-                context.Warnings.Add($"x-orch.volumes does not cover {subject}: {reason}");
+                messages.Warnings.Add($"x-orch.volumes does not cover {subject}: {reason}");
         }
 
-        return planned;
+        return new(planned, messages);
 
         void LeaveOut(string subject, string reason)
         {

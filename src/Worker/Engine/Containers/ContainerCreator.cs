@@ -62,8 +62,8 @@ internal sealed class ContainerCreator(ContainerServices services, ContainerInde
         BindSources.Check(host, services.DockerSocket);
         BlockDevices.Find(host);
         services.Cdi.Resolve(host);
-        warnings.AddRange(endpoints.Warnings);
-        host = LimitPlan.Adapt(defaults.Fill(host), services.Facts.Limits, warnings);
+        (host, var ofLimits) = LimitPlan.Adapt(defaults.Fill(host), services.Facts.Limits);
+        warnings.AddRange([.. endpoints.Warnings, .. ofLimits]);
         var joined = new Dictionary<string, string>(StringComparer.Ordinal);
         host = NamespaceModes.ById(host, reference => index.TryFind(reference)?.Snapshot, joined);
 

@@ -12,10 +12,11 @@ internal sealed record ContainerUpdatePlan(HostConfig Next, OciResources? Change
     /// <summary>The field of the problem that a valid policy conflicts with the container's other settings.</summary>
     internal const string RestartPolicyField = "RestartPolicy";
 
+    /// <summary>One for each limit that this host cannot enforce.</summary>
+    internal required IReadOnlyList<string> Warnings { get; init; }
+
     /// <param name="request">The requested changes. Values that are 0, null or empty change nothing.</param>
-    /// <param name="warnings">Receives a warning for each limit that this host cannot enforce.</param>
-    internal static ContainerUpdatePlan Build(
-        HostConfig host, ContainerUpdateRequest request, HostFacts facts, List<Problem> problems, List<string> warnings)
+    internal static ContainerUpdatePlan Build(HostConfig host, ContainerUpdateRequest request, HostFacts facts, List<Problem> problems)
     {
         Conflicts(host, request, problems);
         var merged = host with
@@ -37,8 +38,8 @@ internal sealed record ContainerUpdatePlan(HostConfig Next, OciResources? Change
         };
         ResourcePlan.Check(merged, facts, problems);
         ContainerRestartPlan.Check(merged.RestartPolicy, autoRemove: false, problems);
-        merged = LimitPlan.Adapt(merged, facts.Limits, warnings);
-        return new ContainerUpdatePlan(merged, ChangeOf(request, merged, facts));
+        var (next, warnings) = LimitPlan.Adapt(merged, facts.Limits);
+        return new(next, ChangeOf(request, next, facts)) { Warnings = warnings };
     }
 
     private static void Conflicts(HostConfig host, ContainerUpdateRequest request, List<Problem> problems)

@@ -8,9 +8,9 @@ namespace Orchestrator.Worker.Engine.Containers.Plan;
 /// </summary>
 internal static class LimitPlan
 {
-    /// <param name="warnings">Receives a warning for each limit that is dropped.</param>
-    internal static HostConfig Adapt(HostConfig host, CgroupSupport facts, List<string> warnings)
+    internal static (HostConfig Host, List<string> Warnings) Adapt(HostConfig host, CgroupSupport facts)
     {
+        var warnings = new List<string>();
         void Discard(string what, string discarded) =>
             warnings.Add($"Your kernel does not support {what} or the cgroup is not mounted. {discarded} discarded.");
 
@@ -67,7 +67,7 @@ internal static class LimitPlan
             Discard("cpuset", "Cpuset");
             host = host with { CpusetCpus = null, CpusetMems = null };
         }
-        return Io(host, facts, Discard);
+        return (Io(host, facts, Discard), warnings);
     }
 
     private static HostConfig Io(HostConfig host, CgroupSupport facts, Action<string, string> discard)

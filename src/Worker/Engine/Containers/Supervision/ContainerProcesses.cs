@@ -76,8 +76,8 @@ internal sealed class ContainerProcesses(ContainerServices services, RecordedCon
         }
 
         var problems = new List<Problem>();
-        var warnings = new List<string>();
-        var plan = ContainerUpdatePlan.Build(recorded.Container.HostConfig, request, services.Facts, problems, warnings);
+        var plan = ContainerUpdatePlan.Build(recorded.Container.HostConfig, request, services.Facts, problems);
+        var warnings = plan.Warnings.ToList();
         if (problems is [{ Where: ContainerUpdatePlan.RestartPolicyField } conflict])
             throw new ContainerConflictException(conflict.Message);
         if (problems.Count > 0)

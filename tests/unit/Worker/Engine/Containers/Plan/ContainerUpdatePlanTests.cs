@@ -37,7 +37,7 @@ public sealed class ContainerUpdatePlanTests
             _ => (Has, new ContainerUpdateRequest { BlkioWeight = 5 }),
         };
         var problems = new List<Problem>();
-        ContainerUpdatePlan.Build(host, request, FakeHost.Facts, problems, []);
+        ContainerUpdatePlan.Build(host, request, FakeHost.Facts, problems);
         Assert.Contains(expected, problems.Select(p => p.Message));
     }
 
@@ -55,7 +55,7 @@ public sealed class ContainerUpdatePlanTests
     [Fact]
     public void A_first_memory_limit_takes_as_much_swap_again()
     {
-        var plan = ContainerUpdatePlan.Build(new HostConfig(), new ContainerUpdateRequest { Memory = 64 * Mebi }, FakeHost.Facts, [], []);
+        var plan = ContainerUpdatePlan.Build(new HostConfig(), new ContainerUpdateRequest { Memory = 64 * Mebi }, FakeHost.Facts, []);
         Assert.Equal((64 * Mebi, 128 * Mebi), (plan.Next.Memory, plan.Next.MemorySwap));
         Assert.Equal(128 * Mebi, plan.Change!.Memory!.Swap);
     }
@@ -79,20 +79,19 @@ public sealed class ContainerUpdatePlanTests
     [Fact]
     public void What_the_host_cannot_hold_is_left_out_and_said()
     {
-        var warnings = new List<string>();
         var nothing = new CgroupSupport
         {
             Memory = false, Swap = false, Swappiness = false, OomKillDisable = false, Cpu = false, CpuSet = false, Pids = false,
             IoWeight = false, IoThrottle = false,
         };
-        var left = LimitPlan.Adapt(
+        var (left, warnings) = LimitPlan.Adapt(
             new HostConfig
             {
                 Memory = 64 * Mebi, MemorySwappiness = 5, OomKillDisable = true, CpuShares = 5, CpuQuota = 5000, CpusetCpus = "0",
                 PidsLimit = 5, BlkioWeight = 100,
                 BlkioDeviceReadBps = [new ThrottleDevice { Path = "/dev/vda", Rate = 1 }],
             },
-            nothing, warnings);
+            nothing);
         Assert.Equal((0, null, null, 0, 0, null, null, 0, 0), (left.Memory, left.MemorySwappiness, left.OomKillDisable, left.CpuShares,
             left.CpuQuota, left.CpusetCpus, left.PidsLimit, left.BlkioWeight, left.BlkioDeviceReadBps.Count));
         Assert.Equal(9, warnings.Count(w => w.StartsWith("Your kernel does not support", StringComparison.Ordinal)));
@@ -122,7 +121,7 @@ public sealed class ContainerUpdatePlanTests
     private static ContainerUpdatePlan Plan(ContainerUpdateRequest request)
     {
         var problems = new List<Problem>();
-        var plan = ContainerUpdatePlan.Build(Has, request, FakeHost.Facts, problems, []);
+        var plan = ContainerUpdatePlan.Build(Has, request, FakeHost.Facts, problems);
         Assert.Empty(problems);
         return plan;
     }
