@@ -93,6 +93,8 @@ public sealed class RoleTests
         await users.DeployRefusedAsync("secret:bank_key", "secrets: [s]", "secrets: {s: {external: true, name: bank_key}}");
         await users.DeployRefusedAsync("config:bank_conf", "configs: [c]", "configs: {c: {external: true, name: bank_conf}}");
         await users.DeployRefusedAsync("volume:bank_data", "volumes: ['v:/v']", "volumes: {v: {name: bank_data}}");
+        await users.DeployRefusedAsync("volume:bank_data", "volumes: ['v:/v']", "volumes: {v: {name: bank_data, external: true}}");
+        await users.DeployRefusedAsync("not on any node", "volumes: ['v:/v']", "volumes: {v: {name: shop_typo, external: true}}");
         await users.DeployRefusedAsync(
             "route:bank.example", "deploy: {labels: {orch.routes: 'http://bank.example/login', orch.routes.port: '80'}}");
         await users.BuildRefusedAsync("image:bank_app", "COPY --from=bank_app /built /x");

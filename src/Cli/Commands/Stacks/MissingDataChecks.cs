@@ -59,29 +59,24 @@ internal sealed class MissingDataChecks(Invocation call, ComposeFile file, strin
     /// <summary>A node that does not respond may have the data, and the task would start without it on another.</summary>
     private async Task<DeployNotices> SearchNodesAsync(ComposeVolume volume, string name, CancellationToken stop)
     {
-        var nodes = await NodeVolumeList.AskAsync(call.Client, name, stop);
-        if (nodes.SelectMany(node => node.Usage?.Volumes ?? []).Any(stored => stored.Name == name))
+        var query = new PathQuery { Volumes = [new(name)], DriverVolumes = [name] };
+        var nodes = await new StackPathClient(call, stack).AskNodesAsync(query, stop);
+        var exists = nodes.Any(node => node.Volumes.Count > 0 || node.DriverVolumes is [_, ..]);
+
+        // The manager refuses a deployer's mount of a withheld volume, and names the grant.
+        if (exists || nodes.Any(node => node.Withheld.Contains(name)))
             return new();
         var subject = $"{volume.At}: the external volume {name}";
-        var hasBackup = volume.Settings.Keys.Any(label => label.StartsWith(VolumeLabels.Backup, StringComparison.Ordinal));
-        if (nodes.Count == 0)
-            return Warn($"{subject} starts empty unless it exists on a node, which only an admin can check");
-        if (nodes.FirstOrDefault(node => node.Usage is null) is { } silent)
+        if (nodes.FirstOrDefault(node => node.Problem is not null) is { } silent)
             return Refuse($"{subject} is on no node that responds, and would start empty. Node {silent.Hostname}: {silent.Problem}");
-        if (hasBackup) // a restore needs the deployed settings
-            return Warn($"{subject} was not found on any node, and is empty until \"orch volume restore\" fills it");
-        if (nodes.Count > 1 && await HasVolumePluginAsync(stop))
-            return Warn($"{subject} is not on any node's disk, and starts empty unless a volume plugin on its task's node has it");
-        return Refuse($"{subject} is not on any node: correct its name, or run \"orch volume create {ShellQuoting.Quote(name)}\"");
+
+        // A restore needs the deployed settings.
+        if (volume.Settings.Keys.Any(label => label.StartsWith(VolumeLabels.Backup, StringComparison.Ordinal)))
+            return DeployNotices.From([$"{subject} was not found on any node, and is empty until \"orch volume restore\" fills it"], []);
+        return Refuse($"{subject} is not on any node: correct its name, or as an admin run \"orch volume create {ShellQuoting.Quote(name)}\"");
 
         static DeployNotices Refuse(string problem) => new() { Problems = [problem] };
-
-        static DeployNotices Warn(string finding) => DeployNotices.From([finding], []);
     }
-
-    private async Task<bool> HasVolumePluginAsync(CancellationToken stop) =>
-        (await call.Client.GetAsync<IReadOnlyList<Node>>("/nodes", stop)).SelectMany(node => node.Description?.Engine.Plugins ?? [])
-        .Any(plugin => plugin is { Type: PluginDescription.Volume, Name: not "local" });
 
     /// <summary>A stack that ran without the variable may have been removed, and its data has outlasted it.</summary>
     private async Task<DeployNotices> FindDataWithoutProjectNameAsync(CancellationToken stop)
