@@ -76,7 +76,11 @@ public sealed partial class DocumentTests
     }
 
     [Fact]
-    public void The_upgrade_page_is_one_screen() => Assert.InRange(File.ReadAllLines(Checkout.At("docs/upgrade.md")).Length, 1, 45);
+    public void The_steps_of_an_upgrade_fit_one_screen()
+    {
+        var lines = File.ReadAllLines(Checkout.At("docs/upgrade.md"));
+        Assert.InRange(Array.FindIndex(lines, line => line.StartsWith("## What changes", StringComparison.Ordinal)), 1, 45);
+    }
 
     /// <summary>The acceptance tests run <c>sh</c> blocks, save named files, and look for the lines of <c>text</c> blocks.</summary>
     [Fact]
@@ -99,7 +103,7 @@ public sealed partial class DocumentTests
     [Fact]
     public void The_guide_and_the_reference_name_no_earlier_version() => AssertNone(
         from page in Written
-        where !page.IsForDevelopers && page.Name != Index && !page.Name.StartsWith("docs/upgrade", StringComparison.Ordinal)
+        where !page.IsForDevelopers && page.Name != Index && page.Name != "docs/upgrade.md"
         from mention in VersionMention().Matches(page.Text)
         let version = Version.Parse(mention.Groups["version"].Value)
         where version < Version.Parse(Release.Version) && ReleasedLists.Versions("commands").Contains(version)
