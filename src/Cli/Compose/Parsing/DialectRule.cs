@@ -18,13 +18,14 @@ internal static class DialectRule
         var known = stated ?? FindOnly(stack.Services.Select(service => Dialect.Of(service.Labels))) ?? FindOnly(inFile);
         if (known is not null)
             return new(known);
-        return new(services.Any(service => IsForSwarm(service, version)) ? Dialect.Swarm : Dialect.Compose, IsNewlyDetected: true);
+        var isForSwarm = services.Any(service => IsForSwarm(service, version, services));
+        return new(isForSwarm ? Dialect.Swarm : Dialect.Compose, IsNewlyDetected: true);
     }
 
     private static Dialect? FindOnly(IEnumerable<Dialect?> dialects) =>
         dialects.OfType<Dialect>().Distinct().ToList() is [var only] ? only : null;
 
-    private static bool IsForSwarm(MapReader body, string? version)
+    private static bool IsForSwarm(MapReader body, string? version, IReadOnlyList<MapReader> services)
     {
         if (body.Map("deploy") is not { } deploy)
             return false;
@@ -35,12 +36,16 @@ internal static class DialectRule
             return true;
 
         // Compose files have the other keys too. But their servers need "restart", which Swarm ignores.
-        if (mode == "replicated-job" || body.Take("restart") is not null)
+        if (mode == "replicated-job" || HasRestart(body))
             return false;
-        var isScaled = deploy.Take("replicas") is ScalarNode { Text: not "1" };
-        var hasKeyOfBoth = version is ['3', ..] && (isScaled || HasKey("restart_policy", "mode"));
+
+        // One replica is the weakest sign, so any service's "restart" outweighs it.
+        var hasReplicas = deploy.Take("replicas") is ScalarNode { Text: var count } && (count != "1" || !services.Any(HasRestart));
+        var hasKeyOfBoth = version is ['3', ..] && (hasReplicas || HasKey("restart_policy", "mode"));
         return hasKeyOfBoth || HasKey("update_config", "rollback_config", "endpoint_mode");
 
         bool HasKey(params string[] keys) => Array.Exists(keys, key => deploy.Take(key) is not null);
     }
+
+    private static bool HasRestart(MapReader service) => service.Take("restart") is not null;
 }

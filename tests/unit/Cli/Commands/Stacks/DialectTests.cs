@@ -36,13 +36,23 @@ public sealed class DialectTests : MountScene
     [InlineData("", "restart_policy: {delay: 1s}", "compose")]
     [InlineData("version: '2.4'", "replicas: 2", "compose")]
     [InlineData("version: '3.8'", "resources: {}", "compose")]
-    [InlineData("version: '3'", "replicas: 1", "compose")]
+    [InlineData("version: '3'", "replicas: 1", "swarm")]
     [InlineData("version: '3.8'", "replicas: 2", "swarm")]
     [InlineData("version: 3", "restart_policy: {delay: 1s}", "swarm")]
     public async Task A_setting_that_Compose_reads_too_counts_only_in_a_file_of_version_3(string top, string setting, string dialect)
     {
         await DeployAsync($"{top}\n{WithWeb($"deploy: {{{setting}}}")}");
         AssertDialect(dialect);
+    }
+
+    [Theory]
+    [InlineData(1, "compose")]
+    [InlineData(2, "swarm")]
+    public async Task The_restart_of_another_service_outweighs_only_a_single_replica(int replicas, string dialect)
+    {
+        var web = WithWeb($"deploy: {{replicas: {replicas}}}");
+        await DeployAsync($"version: '3'\n{web[..^1]}, cache: {{image: redis, restart: always}}}}");
+        Assert.Equal(dialect, Worker.Labels[Dialect.Label]);
     }
 
     [Theory]
