@@ -80,9 +80,11 @@ public sealed class CallAudit(ILogger log, TimeProvider time)
 
         await serving;
         var status = http.Response.StatusCode;
-        var isHidden = status == StatusCodes.Status404NotFound && request.Deployer is { } deployer
-            && IsHidden(deployer.Spec, FindSubject(request, route));
-        if (isRecorded || isHidden || status == StatusCodes.Status403Forbidden)
+
+        // A call that finds no subject has done nothing. The client's exec tries a service's name as a container's first.
+        var isNotFound = status == StatusCodes.Status404NotFound;
+        var isHidden = isNotFound && request.Deployer is { } deployer && IsHidden(deployer.Spec, FindSubject(request, route));
+        if ((isRecorded && !isNotFound) || isHidden || status == StatusCodes.Status403Forbidden)
             Write((call ?? Describe()) with { Status = status, IsHidden = isHidden });
 
         AuditedCall Describe()

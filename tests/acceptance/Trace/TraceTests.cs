@@ -9,12 +9,15 @@ public sealed class TraceTests
         await using var lab = await LabCluster.UpAsync(2, "--managers", "1");
         var (create, network) = (lab.Orch().With("service create --init --network front"), lab.Orch().With("network"));
         await network.RunAsync("create --driver overlay front");
+        await network.RunAsync("create --driver overlay --internal back");
         await Task.WhenAll(
+            lab.Orch().RunAsync("service create --init --network back --name closed --publish 8081:80 busybox httpd -f"),
             create.RunAsync("--name client --constraint node.hostname==host1 busybox sleep 1d"),
             create.RunAsync("--name web --constraint node.hostname==host2 busybox httpd -f"));
 
         await network.RunAsync("trace client web:80");
         await network.ExitsAsync("trace client web:8080", 3, @"fails \(socket on host2\)");
+        await network.ExitsAsync("trace host1 host2:8081", 3, @"fails \(rule on host2\)");
     }
 
     [Fact]

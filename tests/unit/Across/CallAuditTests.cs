@@ -57,6 +57,16 @@ public sealed class CallAuditTests : IAsyncLifetime
         Assert.Contains($"user:ci at 192.0.2.7: {method} {path.Split('?')[0]}: ", line, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(404, 0)]
+    [InlineData(409, 1)]
+    public async Task A_failed_call_is_recorded_unless_its_subject_does_not_exist(int status, int lines)
+    {
+        response = Task.FromException(new ApiException(status, "it has failed"));
+        await CallAsync("POST", "/containers/shop_nope/exec");
+        Assert.Equal(lines, log.ToString().Split('\n', StringSplitOptions.RemoveEmptyEntries).Length);
+    }
+
     [Fact]
     public async Task A_call_that_goes_on_is_recorded_before_it_ends_and_not_again()
     {

@@ -72,7 +72,7 @@ internal static class OwnedVolumeList
         await call.WriteAsync(
             listing, rows.OrderBy(r => r.Volume.Name, StringComparer.Ordinal).ThenBy(r => r.Node, StringComparer.Ordinal), format);
         if (format is null or "" or "table")
-            await call.WarnAsync(VolumeText.Warnings(owned));
+            await call.WarnAsync(VolumeText.BriefWarnings(owned));
     }
 
     /// <summary>As in the Engine API: a part of the name, and all labels.</summary>

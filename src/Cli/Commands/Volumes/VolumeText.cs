@@ -83,7 +83,7 @@ internal static class VolumeText
             : [.. lines[..MaxWarnings], $"WARNING: the volumes have {lines.Count - MaxWarnings} more problems. See: orch problems"];
     }
 
-    /// <summary>For a command whose subject is no volume: a failover is one line.</summary>
+    /// <summary>For a command that is not about one volume: a failover is one line.</summary>
     internal static IReadOnlyList<string> BriefWarnings(IEnumerable<VolumeOverview> volumes)
     {
         var failedOver = volumes.ToLookup(volume => volume.HasOnlyFailover);

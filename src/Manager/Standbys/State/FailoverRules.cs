@@ -19,6 +19,8 @@ namespace Orchestrator.Manager.Standbys.State;
 /// </summary>
 internal static class FailoverRules
 {
+    private const int MaxNamedHolders = 3;
+
     /// <summary>A daemon's restart takes less, together with the first leases after it.</summary>
     private static readonly TimeSpan MaxSuspension = TimeSpan.FromMinutes(1);
 
@@ -48,7 +50,7 @@ internal static class FailoverRules
     {
         var name = VolumeReasons.Hostname(state, standby.Id);
         if (!NodeFit.TakesVolumes(standby) || unit.Exists(volume => volume.UnfitStandbys.Contains(standby.Id)))
-            return $"node {name}, which has the copy, cannot run its tasks: {ExplainUnfit(state, unit, standby.Id)}";
+            return $"node {name}, which has the copy, cannot run its tasks: {ExplainUnfit(state, unit, standby)}";
         if (unit.Select(volume => FindMissingImage(state, volume, standby.Id)).FirstOrDefault(image => image is not null) is { } image)
             return $"node {name}, which has the copy, cannot get the image {ImageNames.Shorten(image)}";
         if (unit.Find(volume => volume.CopyOn(standby.Id) is null) is { } missing)
@@ -60,16 +62,32 @@ internal static class FailoverRules
             .FirstOrDefault(blocker => blocker is not null);
     }
 
-    private static string ExplainUnfit(ClusterState state, List<OwnedVolume> unit, NodeId standby)
+    private static string ExplainUnfit(ClusterState state, List<OwnedVolume> unit, Node standby)
     {
+        if (!NodeFit.TakesVolumes(standby))
+            return standby.DiskFailedAt is null ? "it is paused or drained" : "its disk has failed";
+        var users = unit.SelectMany(volume => volume.Users).Select(user => user.ServiceId).Distinct()
+            .Select(state.Services.GetValueOrDefault).OfType<Service>().ToList();
+        if (users.Find(service => !NodeFit.Allows(standby, service.Spec.TaskTemplate)) is { } excluded)
+            return $"it does not meet the placement of {excluded.Spec.Name}";
         var conflicts =
-            from id in unit.SelectMany(volume => volume.Users).Select(user => user.ServiceId).Distinct()
-            let service = state.Services.GetValueOrDefault(id)
-            where service is not null
+            from service in users
             from other in AffinityRules.ListExclusive(state, service)
-            where state.Tasks.IndexFor(other.Id).LiveByNode.ContainsKey(standby)
+            where state.Tasks.IndexFor(other.Id).LiveByNode.ContainsKey(standby.Id)
             select $"it runs {other.Spec.Name}, which is apart from {service.Spec.Name}. Add a node{AdviseToMove(state, other)}";
-        return conflicts.FirstOrDefault() ?? "check its availability, its resources and their constraints";
+        return conflicts.FirstOrDefault() ?? ExplainShortage(state, standby.Id);
+    }
+
+    /// <summary>Names the services that hold the node's reserved resources or host ports.</summary>
+    private static string ExplainShortage(ClusterState state, NodeId standby)
+    {
+        var holders = state.Tasks.OnNode(standby).Where(task => task.OccupiesNode)
+            .Where(task => task is { Spec.Resources.Reservations: not null } or { HostPorts.Count: > 0 })
+            .CountBy(task => task.ServiceId).OrderByDescending(tasks => tasks.Value)
+            .Select(tasks => state.Services.GetValueOrDefault(tasks.Key)?.Spec.Name).OfType<string>().Take(MaxNamedHolders).ToList();
+        return holders.Count == 0
+            ? "it lacks the resources that they reserve"
+            : $"it has no room for them beside {string.Join(", ", holders)}. Scale those down, or add a node";
     }
 
     /// <summary>An update does not move a service that has volumes, or that others run with.</summary>

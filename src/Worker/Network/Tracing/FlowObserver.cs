@@ -128,6 +128,14 @@ internal sealed class FlowObserver(HostView view, ObservedNamespace host)
             .OrderBy(port => port.HostIp is null)
             .FirstOrDefault(port => ServicePortPlan.Overlaps(port.HostIp, packet.Destination)).Balancer;
         List<ProbeFault> faults = [.. host.Drops(packet, published is null ? [NftHook.PreRouting, NftHook.Input] : [NftHook.PreRouting])];
+        var isOfInternalService = view.Services.Ports.Any(port =>
+            port.IsInternal && port.Port == flow.Port && (byte)port.Protocol == packet.Protocol);
+        if (isOfInternalService && !IPAddress.IsLoopback(packet.Destination!))
+        {
+            faults.Add(new(TraceHopKind.Rule, "the service has only internal networks, so its published port is closed to other machines",
+                "give the service a network that is not internal, too"));
+        }
+
         if (published?.Backends is [var backend, ..] && packet.Input != ProbedRoute.Loopback)
         {
             var rewritten = packet with { Destination = IPAddress.Parse(backend.Address), Port = backend.Port, IsRewritten = true };

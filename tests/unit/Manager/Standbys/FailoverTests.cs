@@ -86,6 +86,7 @@ public sealed class FailoverTests : FailoverScene
         Scene.Create(other with { TaskTemplate = other.TaskTemplate with { Resources = Running.Spec.Resources } });
         Run();
         Assert.Contains("node host-2, which has the copy, cannot run its tasks", Problems, StringComparison.Ordinal);
+        Assert.Contains("beside other.", Problems, StringComparison.Ordinal);
         Copy(Volume, Log);
         Run();
         Assert.Equal((Third, Third, ""), (Volume.Standbys.Single(), Log.Standbys.Single(), Problems));
