@@ -101,9 +101,9 @@ internal sealed class FloatingSupervisor : IDisposable
         worker.Floating.Admit([.. subnets.Select(subnet => new VrrpGroup(subnet.Link.Name, VrrpPlan.Group(subnet.Address)))]);
 
         // A node that does not hear the holder would become a second one.
-        var isDeaf = worker.Conditions.Current.Any(condition =>
+        var isVrrpBlocked = worker.Conditions.Current.Any(condition =>
             condition.Type == ConditionTypes.FirewallBlocks && condition.Subject.StartsWith(VrrpGroup.Protocol, StringComparison.Ordinal));
-        var usable = isWithdrawn || isDeaf ? [] : subnets.FindAll(subnet => subnet.Conflict is null);
+        var usable = isWithdrawn || isVrrpBlocked ? [] : subnets.FindAll(subnet => subnet.Conflict is null);
         await Task.WhenAll(elections.Select(
             election => election.ReconcileAsync(usable.Find(subnet => IsOf(election, subnet.Address)), host, stop)));
         Report(subnets);

@@ -56,8 +56,7 @@ internal static class ScalePlan
             ? []
             : attributes.Select(Grouping).Append(node => node?.Id.Value).ToList();
         var busy = (context.Service.AutoscaleStatus?.BusySlots ?? []).ToHashSet();
-        var order = held.Select(id => Describe(new(context, id)))
-            .GroupBy(slot => slot.Worth == Worth.Serving && busy.Contains(slot.Id.Number) ? Worth.Busy : slot.Worth)
+        var order = held.Select(id => Describe(new(context, id))).GroupBy(RankWithLoad)
             .OrderBy(equal => equal.Key).SelectMany(equal => FullestFirst([.. equal], groupings)).ToList();
 
         // A single replica owns its volumes, so the slot that stays is one that has their data.
@@ -65,11 +64,12 @@ internal static class ScalePlan
             return order.Select(slot => slot.Id).Where(id => id != owner.Id).Take(Excess(context));
 
         // One task of the old version stays during a canary or a pause. Without it, all slots that are added would get the new version.
-        if (context.StableTask is { } stable && order.FindLast(slot => slot.Worth == order[^1].Worth
-            && new Slot(context, slot.Id).Live.Any(t => t.IsServing && ReferenceEquals(t.Spec, stable.Spec) && !context.IsUpToDate(t)))
-            is { } kept)
+        if (order.FindLast(slot => slot.Rank == order[^1].Rank && ServesStableVersion(context, slot.Id)) is { } kept)
             order.Remove(kept);
         return order.Select(slot => slot.Id).Take(Excess(context));
+
+        ScaleDownRank RankWithLoad(HeldSlot slot) =>
+            slot.Rank == ScaleDownRank.Serving && busy.Contains(slot.Id.Number) ? ScaleDownRank.Busy : slot.Rank;
 
         static Func<Node?, string?> Grouping(string attribute) => node => node is null ? null : NodeAttributes.GetValue(node, attribute);
     }
@@ -81,22 +81,25 @@ internal static class ScalePlan
         .Any(mounted => !VolumeMounts.IsPerSlot(mounted.Mount)
             && context.State.Volumes.GetValueOrDefault(mounted.Name)?.Primary == task.NodeId));
 
+    private static bool ServesStableVersion(ServiceContext context, SlotId id) => context.StableTask is { } stable
+        && new Slot(context, id).Live.Any(task => task.IsServing && ReferenceEquals(task.Spec, stable.Spec) && !context.IsUpToDate(task));
+
     private static HeldSlot Describe(Slot slot)
     {
         var context = slot.Context;
-        return slot.Live.Select(task => new HeldSlot(slot.Id, context.NodeOf(task), WorthOf(context, task)))
-            .DefaultIfEmpty(new(slot.Id, null, Worth.Idle)).MaxBy(held => held.Worth)!;
+        return slot.Live.Select(task => new HeldSlot(slot.Id, context.NodeOf(task), RankOf(context, task)))
+            .DefaultIfEmpty(new(slot.Id, null, ScaleDownRank.Idle)).MaxBy(held => held.Rank)!;
     }
 
-    private static Worth WorthOf(ServiceContext context, ServiceTask task) => task switch
+    private static ScaleDownRank RankOf(ServiceContext context, ServiceTask task) => task switch
     {
-        _ when !task.OccupiesNode || task.DesiredState != TaskState.Running || context.IsOnSilentNode(task) => Worth.Idle,
-        { IsServing: false } => Worth.Starting,
+        _ when !task.OccupiesNode || task.DesiredState != TaskState.Running || context.IsOnSilentNode(task) => ScaleDownRank.Idle,
+        { IsServing: false } => ScaleDownRank.Starting,
 
         // A task that fails again and again serves for a moment each time.
         _ when !context.MayStay(task)
-            || (task.NotBefore is not null && task.RunningSince + context.Rollout.Monitor > context.Now) => Worth.Unsteady,
-        _ => Worth.Serving,
+            || (task.NotBefore is not null && task.RunningSince + context.Rollout.Monitor > context.Now) => ScaleDownRank.Unsteady,
+        _ => ScaleDownRank.Serving,
     };
 
     /// <summary>Orders the slots so that each comes from a group that is the largest once the slots before it are gone.</summary>
@@ -117,7 +120,8 @@ internal static class ScalePlan
         return slots;
     }
 
-    private enum Worth
+    /// <summary>A slot of a lower rank is removed first.</summary>
+    private enum ScaleDownRank
     {
         Idle,
         Starting,
@@ -126,5 +130,5 @@ internal static class ScalePlan
         Busy,
     }
 
-    private sealed record HeldSlot(SlotId Id, Node? Node, Worth Worth);
+    private sealed record HeldSlot(SlotId Id, Node? Node, ScaleDownRank Rank);
 }

@@ -55,7 +55,7 @@ internal sealed class ServedRoute
     internal RouteCounters Counters { get; }
 
     /// <summary>
-    /// The loose reading of the path, without a final slash. The loose path of every request that matches begins with it.
+    /// The prefix by which requests find the route: its path after <see cref="RequestTarget.Loosen"/>, without a final slash.
     /// </summary>
     internal string Key { get; }
 

@@ -172,7 +172,7 @@ public sealed record PortCertificateReply
     public required string CertificatePem { get; init; }
 }
 
-/// <summary>The request of a node that received a push for another node to store a replica.</summary>
+/// <summary>The request of a node that received a push for another node to store a copy.</summary>
 public sealed record ReplicateRequest
 {
     public IReadOnlyList<RegistryBlob> Blobs { get; init => field = value ?? []; } = [];

@@ -62,13 +62,13 @@ internal sealed class EvictionLoop(WorkerHost host, TimeProvider time, ILogger l
         if (users.Events.HasArrivals)
             arrivalsDueAt ??= sample.At + OomScorePlan.ArrivalTime;
         var isDue = sample.At >= arrivalsDueAt || !victims.IsEmpty;
-        var isShort = false;
+        var isThrashing = false;
         MemoryUser? evicted = null;
         if (stalls is null || isDue || ShortagePlan.NeedsUsers(stalls.Last, sample))
         {
             var observed = stalls = Observe(sample, victims);
             work.Try("setting OOM scores", () => scores.Reconcile(observed.Last, users.Events.Suspect));
-            isShort = ShortagePlan.IsShort(observed);
+            isThrashing = ShortagePlan.IsThrashing(observed);
             evicted = EvictionPlan.Choose(observed, users.Events.Suspect);
         }
 
@@ -80,7 +80,7 @@ internal sealed class EvictionLoop(WorkerHost host, TimeProvider time, ILogger l
             stalls = new(stalls.Last); // only new stalls count for the next eviction
         }
 
-        Report(sample with { Users = stalls.Last.Users }, isShort, victims, killedOutside);
+        Report(sample with { Users = stalls.Last.Users }, isThrashing, victims, killedOutside);
         if (evicted is not null)
             await Task.Delay(ExitTime, time, stop);
         var interval = ShortagePlan.Interval(stalls.Last, sample);
@@ -112,10 +112,10 @@ internal sealed class EvictionLoop(WorkerHost host, TimeProvider time, ILogger l
         return ShortagePlan.Next(stalls, listed);
     }
 
-    private void Report(MemorySample sample, bool isShort, ImmutableList<string> victims, List<MemoryUser> killedOutside)
+    private void Report(MemorySample sample, bool isThrashing, ImmutableList<string> victims, List<MemoryUser> killedOutside)
     {
         var before = pressure.Message;
-        pressure = MemoryPressurePlan.Next(pressure, sample, isShort, victims);
+        pressure = MemoryPressurePlan.Next(pressure, sample, isThrashing, victims);
         if (pressure.NeedsUsers)
         {
             var shown = victims.IsEmpty || peak is null ? sample : peak with { At = sample.At };

@@ -13,5 +13,5 @@ internal static class EvictionPlan
         .OrderByDescending(user => user.Name == MemoryUser.BuildName)
         .ThenByDescending(user => user.IsDisposable)
         .ThenByDescending(user => user.Bytes)
-        .FirstOrDefault(user => ShortagePlan.IsShort(stalls, except: user.Name));
+        .FirstOrDefault(user => ShortagePlan.IsThrashing(stalls, except: user.Name));
 }

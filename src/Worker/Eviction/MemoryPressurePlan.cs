@@ -55,15 +55,16 @@ internal static class MemoryPressurePlan
         return freed >= now.Reserve / 4 ? peak : now;
     }
 
-    /// <param name="isShort">See <see cref="ShortagePlan.IsShort"/>.</param>
+    /// <param name="isThrashing">See <see cref="ShortagePlan.IsThrashing"/>.</param>
     /// <param name="killed">The victims since the last call.</param>
-    internal static MemoryPressureState Next(MemoryPressureState before, MemorySample memory, bool isShort, IReadOnlyList<string> killed)
+    internal static MemoryPressureState Next(
+        MemoryPressureState before, MemorySample memory, bool isThrashing, IReadOnlyList<string> killed)
     {
         var (now, isRaised, hasKills) = (memory.At, before.Message is not null, killed.Count > 0);
         var isLow = memory.Available < (isRaised ? memory.Reserve * 3 / 2 : memory.Reserve);
         var lowSince = isLow ? before.LowSince ?? now : (TimeSpan?)null;
         var staysLow = isLow && (isRaised || now - lowSince >= LowTime);
-        var isAcute = hasKills || isShort;
+        var isAcute = hasKills || isThrashing;
         if (!isAcute && !staysLow)
             return now < before.ClearsAt ? before with { LowSince = lowSince } : new() { LowSince = lowSince };
         var clearsAt = now + (isAcute ? ShortageTime : RecoveryTime);

@@ -60,7 +60,7 @@ internal static class ShortagePlan
     /// <summary>Whether the node is nearly out of memory, and programs that it protects wait for memory much of the time.</summary>
     /// <remarks>The rest of the host's stalls proves no wait: it includes the kernel's reclaim in the background.</remarks>
     /// <param name="except">The name of users whose own waits do not count.</param>
-    internal static bool IsShort(MemoryStalls stalls, string? except = null)
+    internal static bool IsThrashing(MemoryStalls stalls, string? except = null)
     {
         var memory = stalls.Last;
         var ofProtected = memory.Users.Where(user => user is { IsDisposable: false, IsAtOwnLimit: false } && user.Name != except)

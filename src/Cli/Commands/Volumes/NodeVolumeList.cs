@@ -63,13 +63,13 @@ internal sealed class NodeVolumeList(IReadOnlyList<NodeStorage> nodes, IReadOnly
     {
         var record = overview.Volume;
         var labels = new Dictionary<string, string>(StringComparer.Ordinal) { [VolumeCopyNames.KeptLabel] = record.Name };
-        var replica = new Volume { Name = VolumeCopyNames.Internal(record.Name, VolumeCopyNames.Received) };
+        var received = new Volume { Name = VolumeCopyNames.Internal(record.Name, VolumeCopyNames.Received) };
         return
         [
             VolumeRow.From(overview),
             .. from standby in record.Status.Standbys
                where standby.Epoch > 0
-               select ToRow(standby.Node, overview.NameOf(standby.Node), replica),
+               select ToRow(standby.Node, overview.NameOf(standby.Node), received),
             .. from copy in record.FormerCopies
                where copy.KeptAs is not null && !nodes.Any(node => node.NodeId == copy.Node && node.Usage is not null)
                select ToRow(copy.Node, overview.NameOf(copy.Node), new() { Name = copy.KeptAs!, Labels = labels }),

@@ -14,7 +14,7 @@ internal static class DeployProblems
     internal static IEnumerable<ClusterProblem> List(ClusterState state, StoredDeploy deploy, DateTimeOffset now) =>
         deploy.Status.HasEnded ? ListFailure(deploy) : ListFailure(deploy).Concat(ListLongMigrations(state, deploy, now));
 
-    /// <summary>A migration needs a person when it lasts without a limit of its own.</summary>
+    /// <summary>Warns of a long migration that has no timeout.</summary>
     private static IEnumerable<ClusterProblem> ListLongMigrations(ClusterState state, StoredDeploy deploy, DateTimeOffset now) =>
         from member in deploy.Status.Step.Services
         let service = state.Services.GetValueOrDefault(member.Id)

@@ -30,7 +30,7 @@ internal sealed class GroupCommits(ICopyEngine engine)
         lock (guard)
         {
             commit = pending[key] = pending.GetValueOrDefault(key) ?? new(asked.Volumes, engine);
-            commit.Replicas = [.. commit.Replicas, received];
+            commit.Copies = [.. commit.Copies, received];
         }
 
         try
@@ -60,7 +60,7 @@ internal sealed class GroupCommits(ICopyEngine engine)
         private readonly AsyncSignal failed = new();
         private volatile string? failure;
 
-        internal IReadOnlyList<ReceivedCopy> Replicas { get; set; } = [];
+        internal IReadOnlyList<ReceivedCopy> Copies { get; set; } = [];
 
         internal void Fail(string reason)
         {
@@ -73,7 +73,7 @@ internal sealed class GroupCommits(ICopyEngine engine)
             var isCommitted = false;
             await failed.RunWhileAsync(() => failure is null, async ends =>
             {
-                await prepared.ArriveAsync(() => engine.CommitAsync(Replicas), ends);
+                await prepared.ArriveAsync(() => engine.CommitAsync(Copies), ends);
                 isCommitted = true;
             }, stop);
             if (!isCommitted)

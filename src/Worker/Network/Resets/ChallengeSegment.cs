@@ -4,10 +4,7 @@ using Orchestrator.Linux.Netlink;
 
 namespace Orchestrator.Worker.Network.Resets;
 
-/// <summary>
-/// The packet, in the name of a connection's lost end, that makes the other end send a segment. That shows the sequence number that a
-/// reset must have.
-/// </summary>
+/// <summary>A SYN or SYN-ACK, sent as the dead peer. Its challenge ACK reveals the sequence number that a reset must have.</summary>
 /// <remarks>
 /// An open connection acknowledges a SYN, whatever its numbers (RFC 5961, section 4.2). As a SYN-ACK it looks like a repeated handshake,
 /// which conntrack translates without a check of the window. A client that still connects acknowledges only a plain SYN (RFC 9293,

@@ -132,7 +132,7 @@ internal sealed class OwnedVolumeFolder(string volumes, string name)
 
     internal void DeleteEmptyCopy()
     {
-        Invariant.Assert(!ReceivedCopy.HasFiles, "a replica with files is deleted only with a confirmation");
+        Invariant.Assert(!ReceivedCopy.HasFiles, "a received copy with files is deleted only with a confirmation");
         DeleteCopyFolder();
     }
 

@@ -84,7 +84,7 @@ public sealed class MemoryPressurePlanTests
         for (var end = second + seconds; second < end; second++)
         {
             var (memory, before) = (new MemorySample(TimeSpan.FromSeconds(second), 1000 << 20, available << 20), state.Message);
-            state = MemoryPressurePlan.Next(state, memory, isShort: false, victim is null ? [] : [victim]);
+            state = MemoryPressurePlan.Next(state, memory, isThrashing: false, victim is null ? [] : [victim]);
             state = state.NeedsUsers ? MemoryPressurePlan.Describe(state, memory, users) : state;
             if (state.Message != before)
                 changes.Add(state.Message);

@@ -74,7 +74,7 @@ internal sealed class MemoryScene
         Listings++;
         (growth, killed) = (SuspectPlan.Next(growth, listed, killed), []);
         stalls = ShortagePlan.Next(stalls, listed);
-        WasShort |= ShortagePlan.IsShort(stalls);
+        WasShort |= ShortagePlan.IsThrashing(stalls);
         if (Suspect is not null)
             Suspects.Add(Suspect);
         if (EvictionPlan.Choose(stalls, Suspect) is not { } victim)

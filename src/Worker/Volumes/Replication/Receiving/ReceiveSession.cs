@@ -19,7 +19,7 @@ internal sealed class ReceiveSession(CopyFolder folder, CopyChannel channel, Fun
     private int passes;
     private long loggedBytes, loggedInodes;
 
-    /// <summary>False for a received copy whose former instant has no value.</summary>
+    /// <summary>False if the copy's previous snapshot may be overwritten in place.</summary>
     internal bool KeepsSnapshot { get; init; } = true;
 
     /// <summary>
