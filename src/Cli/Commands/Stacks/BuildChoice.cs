@@ -17,10 +17,12 @@ internal sealed class BuildChoice(StackTags registry, DeployQuestions questions)
         var hasSource = build.DockerfileText is not null || File.Exists(Path.Combine(build.Context, build.Dockerfile ?? "Dockerfile"));
         var isOpen = service.Pull == PullPolicy.Unspecified && hasSource;
         var text = $"service {service.Name} has a build, but would run the existing image {service.Image}, without the code in this "
-            + "folder. \"pull_policy: build\" or \"pull_policy: missing\" in the file decides that for every checkout";
-        var question = Question.About(QuestionCodes.ImageBuilt, service.Name, text) with
+            + "folder. \"pull_policy: build\" or \"pull_policy: missing\" in the file decides that for one service";
+
+        // One answer serves the whole stack, because a project may have twenty such services.
+        var question = Question.About(QuestionCodes.ImageBuilt, "services", text) with
         {
-            Choice = $"Build {service.Name} at every deploy?", ScriptAnswer = false, IsRecorded = true,
+            Choice = "Build each service with both \"build\" and \"image\" at every deploy?", ScriptAnswer = false, IsRecorded = true,
         };
 
         // The build cache makes the build of an unchanged image short, and the result is the same image.

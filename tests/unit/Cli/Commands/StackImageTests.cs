@@ -1,3 +1,5 @@
+using Orchestrator.Tests.Support;
+
 namespace Orchestrator.Tests.Unit.Cli.Commands;
 
 /// <summary>The source of images for <c>stack deploy</c> when the file also says how to build them.</summary>
@@ -67,6 +69,27 @@ public sealed class StackImageTests
         {
             Directory.Delete(folder, recursive: true);
         }
+    }
+
+    [Theory]
+    [InlineData("", "y", 1, 2)]
+    [InlineData("", "n", 1, 0)]
+    [InlineData("pull_policy: missing", "y", 0, 0)]
+    public async Task A_person_is_asked_once_whether_to_build_the_images_that_exist(string keys, string answer, int questions, int builds)
+    {
+        using var folder = new TemporaryDirectory();
+        await File.WriteAllTextAsync(folder["compose.yml"], $$"""
+            services:
+              web: {image: shop:1, build: {dockerfile_inline: FROM scratch}, {{keys}} }
+              api: {image: api:1, build: {dockerfile_inline: FROM shop}, {{keys}} }
+            """);
+        await using var engine = (await StartAsync()).On("POST /build", "").On("POST /orch/stacks/shop/preview", "{}")
+            .On("GET /images/shop:1/json", Loaded).On("GET /images/api:1/json", Loaded).On("GET /distribution/api:1/json", Distribution);
+        var ran = await Run.WithPersonAsync(
+            $"{answer}\n", ["-H", "unix://" + engine.Socket, "stack", "deploy", "--detach", "-c", folder["compose.yml"], "shop"]);
+        Assert.True(ran.Code == 0, ran.Error);
+        Assert.Equal(questions, ran.Out.Split("[y/N]").Length - 1);
+        Assert.Equal(builds, engine.Calls.Count(c => c.Call.StartsWith("POST /build", StringComparison.Ordinal)));
     }
 
     [Fact]
