@@ -38,8 +38,11 @@ public sealed record ContainerSnapshot(StoredContainer Container, StoredState St
     /// <summary>The container belongs to a task, so only the task's own state can let it run.</summary>
     internal bool IsTask => TaskLabels.IsTask(Container);
 
-    /// <summary>The policy by which the engine restarts the container. A task has none here, because the managers replace it.</summary>
-    internal ContainerRestartPolicy? RestartPolicy => IsTask ? null : Container.HostConfig.RestartPolicy;
+    /// <summary>
+    /// The policy by which the engine restarts the container. A task has none here, because the managers replace it. A retired container
+    /// was a task's too, although an earlier release may have let a client rename it.
+    /// </summary>
+    internal ContainerRestartPolicy? RestartPolicy => IsTask || State.IsRetired ? null : Container.HostConfig.RestartPolicy;
 
     internal string? ServiceName => Container.Config.Labels.GetValueOrDefault(TaskLabels.ServiceName);
 

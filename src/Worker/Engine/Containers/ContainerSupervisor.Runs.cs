@@ -334,8 +334,7 @@ internal sealed partial class ContainerSupervisor
             recorded.Keep(state);
             quickExits++;
             if (ContainerRestartPlan.After(
-                recorded.Container.HostConfig.RestartPolicy, state.ExitCode, state.StoppedByUser, state.RestartCount,
-                quickExits) is not { } delay)
+                Snapshot.RestartPolicy, state.ExitCode, state.StoppedByUser, state.RestartCount, quickExits) is not { } delay)
             {
                 addresses.Release();
                 return;

@@ -13,7 +13,7 @@ public static class PolicyRestarts
     public static async Task WaitAsync(ContainerHost containers, TimeProvider time, CancellationToken stop)
     {
         var starts = containers.Snapshots()
-            .Where(c => !c.IsRunning && c.Container.HostConfig.RestartPolicy is { Name: "always" or "unless-stopped" or "on-failure" })
+            .Where(c => !c.IsRunning && c.RestartPolicy is { Name: "always" or "unless-stopped" or "on-failure" })
             .Select(async c => await containers.SettledAsync(c.Id, stop));
 
         // A container reports its own failed start, and one that was removed needs no wait.

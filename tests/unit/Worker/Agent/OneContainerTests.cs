@@ -154,6 +154,28 @@ public sealed class OneContainerTests
     }
 
     [Fact]
+    public async Task A_restart_policy_starts_no_renamed_container_once_its_task_has_ended()
+    {
+        var node = new TestNode();
+        var id = await RunAsync(node);
+        await node.StopDaemonAsync();
+        var always = new ContainerRestartPolicy { Name = "always" };
+        EditContainer(node, id, stored => stored with { Name = "other", HostConfig = stored.HostConfig with { RestartPolicy = always } });
+        var upgraded = new TestNode(node.Host);
+        upgraded.Manager.Send(complete: true, [TestNode.Assign(1)]);
+        await UntilAsync(upgraded, status => status.State == TaskState.Failed);
+        await upgraded.StopDaemonAsync();
+
+        await using var again = new TestNode(node.Host);
+        again.Manager.Send(complete: true, [TestNode.Assign(1)]);
+
+        await UntilAsync(again, status => status.State == TaskState.Failed);
+        await again.Host.Containers.SettledAsync(id, Stop);
+        var state = again.Host.Containers.TryFind(id)!.State;
+        Assert.Equal((ContainerStatus.Exited, 0), (state.Status, state.RestartCount));
+    }
+
+    [Fact]
     public async Task A_container_that_has_only_inherited_the_labels_of_a_task_is_no_stray()
     {
         await using var node = new TestNode();

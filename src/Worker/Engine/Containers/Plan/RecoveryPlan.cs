@@ -50,7 +50,7 @@ internal sealed record RecoveryPlan(ImmutableArray<RecoveredContainer> Keep, Imm
 
     private static RecoveredContainer Take(StoredContainer container, StoredState state, ContainerRecord? record, DateTimeOffset now)
     {
-        if (state.Status == ContainerStatus.Restarting && TaskLabels.IsTask(container))
+        if (state.Status == ContainerStatus.Restarting && (state.IsRetired || TaskLabels.IsTask(container)))
             state = state with { Status = ContainerStatus.Exited }; // earlier releases let a client give it a restart policy
         var wasRunning = state.Status == ContainerStatus.Running || record is not null;
         if (state.Status is ContainerStatus.Removing or ContainerStatus.Dead || (record is not null && IsRecorded(state, record)))
