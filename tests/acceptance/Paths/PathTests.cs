@@ -59,7 +59,7 @@ public sealed class PathTests
     public async Task Traffic_passes_between_hosts_with_the_same_private_address()
     {
         await using var lab = await UpAsync("--public-nat host2,host3 --apart");
-        await lab.Orch().RunAsync("swarm init");
+        await lab.Orch().RunAsync("swarm init --encrypt=false");
         var token = await lab.Orch().RunAsync("swarm join-token -q worker");
         foreach (var n in new[] { 2, 3 })
         {
