@@ -28,6 +28,9 @@ public sealed record StackSpec
     /// <summary>Without <see cref="Prune"/>: the services that have left the file, and are to be removed.</summary>
     public IReadOnlyList<string>? Removed { get; init; }
 
+    /// <summary>Whether the deploy removes this service of its stack, if <see cref="Services"/> lacks it.</summary>
+    public bool Removes(string service) => Prune || Removed?.Contains(service, StringComparer.Ordinal) == true;
+
     /// <summary>Recorded in the versions that the deploy makes. It changes no spec, so it makes no version by itself.</summary>
     public GitCommit? Commit { get; init; }
     /// <summary>

@@ -1,3 +1,5 @@
+using Orchestrator.Manager.State.Tasks;
+
 namespace Orchestrator.Tests.Simulation.Defaults;
 
 /// <summary>The questions and refusals that a stack's files raise.</summary>
@@ -62,6 +64,20 @@ public sealed class StackFileTests : CheckoutScene
         await DeployAsync(flags, typed);
         Assert.Equal((stays, true), (Find("adminer") is not null, Find("debug") is not null));
         await DeployAsync(typed: flags.Length == 0 && typed is null ? "n" : "");
+    }
+
+    [Fact]
+    public async Task The_only_service_is_renamed_with_its_route()
+    {
+        const string Keys = $"{Idle}, x-orch: {{routes: [{{host: shop.example, port: 80}}]}}";
+        Write("compose.yml", $"services: {{web: {{{Keys}}}}}");
+        await DeployAsync();
+        Write("compose.yml", $"services: {{site: {{{Keys}}}}}");
+
+        await DeployAsync("--accept ServiceRemoved");
+
+        Assert.Null(Find("web"));
+        Assert.Contains(TasksOf("site"), task => task.IsServing);
     }
 
     [Fact]

@@ -31,11 +31,11 @@ internal static class FileQuestionPlan
         };
     }
 
-    /// <summary>A stack may be deployed from several files in turn. Then the files differ, or at least have no service in common.</summary>
+    /// <summary>A stack may be deployed from several files in turn. Then the names of the files differ.</summary>
     private static List<string> ListLost(IReadOnlyList<string> files, List<string> own, StackInputs recorded, DeployedStack stack)
     {
         var areSameFiles = files is [not StackInputs.Unnamed, ..] && files.SequenceEqual(recorded.Files);
-        return areSameFiles && recorded.Services is { } former && former.Intersect(own).Any()
+        return areSameFiles && recorded.Services is { } former
             ? [.. former.Except(own).Intersect(stack.Services.Select(service => service.Name))]
             : [];
     }

@@ -7,7 +7,7 @@ using static Orchestrator.Manager.State.Apply.NetworkSteps;
 
 namespace Orchestrator.Manager.State.Networking;
 
-/// <summary>The rules for the networks of stacks with Compose's dialect. A new network stores the dialect as a label.</summary>
+/// <summary>The rules for the networks of stacks with Compose's dialect. A network has its stack's dialect as a label.</summary>
 /// <remarks>Apply depends on the results, so a change here needs a capability.</remarks>
 internal static class ComposeNetworks
 {
@@ -17,7 +17,7 @@ internal static class ComposeNetworks
         || (StackNames.FromLabels(network.Labels) is { } stack
             && state.ServiceIndex.InStack(stack).Any(service => Dialect.Of(service.Spec.Labels).HasOpenNetworks));
 
-    /// <summary>Only the network's own label counts, because a change would make the nodes create its tunnels again.</summary>
+    /// <summary>Only the network's own label counts, which only a deploy changes: the nodes then create its tunnels again.</summary>
     internal static bool Floods(Network network) =>
         Dialect.Of(network.Labels).HasOpenNetworks && !network.Options.ContainsKey(NetworkSwitch.Multicast.Option);
 
@@ -38,7 +38,7 @@ internal static class ComposeNetworks
     /// <summary>The problems of a replacement: a user that the deploy does not update would lose its peers.</summary>
     internal static IEnumerable<string> CheckReplacement(ClusterState state, DeployStack deploy, Network old, NetworkCreateRequest wanted)
     {
-        var pruned = deploy.Spec.Prune ? state.ServiceIndex.InStack(deploy.Name).Select(service => service.Spec) : [];
+        var pruned = state.ServiceIndex.InStack(deploy.Name).Select(service => service.Spec).Where(spec => deploy.Spec.Removes(spec.Name));
         var others = ListServices(state, old).Except(deploy.Spec.Services.Concat(pruned).Select(spec => spec.Name), StringComparer.Ordinal);
         if (others.Any() || state.Attachments.Values.Any(attachment => attachment.Container.NetworkId == old.Id))
             yield return $"network {old.Name} cannot get another subnet while services or containers outside of this deploy use it";

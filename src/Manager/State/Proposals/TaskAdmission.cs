@@ -81,9 +81,9 @@ internal sealed class TaskAdmission(Func<ClusterState> current)
     };
 
     /// <summary>The services that the stack updates or prunes.</summary>
-    private static IEnumerable<Service> Replaced(ClusterState state, DeployStack deploy) => deploy.Spec.Prune
-        ? state.ServiceIndex.InStack(deploy.Name)
-        : deploy.Spec.Services.Select(spec => state.ServiceIndex.Named(spec.Name)).OfType<Service>();
+    private static IEnumerable<Service> Replaced(ClusterState state, DeployStack deploy) =>
+        deploy.Spec.Services.Select(spec => state.ServiceIndex.Named(spec.Name)).OfType<Service>()
+            .UnionBy(state.ServiceIndex.InStack(deploy.Name).Where(old => deploy.Spec.Removes(old.Spec.Name)), service => service.Id);
 
     private static long Tasks(ClusterState state, ServiceSpec spec) => spec.Mode.IsGlobal
         ? state.Nodes.Count

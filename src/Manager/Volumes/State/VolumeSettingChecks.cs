@@ -16,7 +16,7 @@ internal sealed class VolumeSettingChecks(ClusterState state, StackSpec change, 
 
     /// <summary>The mounts after the change, by volume. Only a service with new settings causes this pass.</summary>
     private ILookup<string, (ServiceSpec Service, Mount Mount)> Mounts => field ??= state.ServiceIndex.ByName.Values.Select(s => s.Spec)
-        .Where(spec => !change.Prune || spec.Labels.GetValueOrDefault(StackSpec.NamespaceLabel) != stack)
+        .Where(spec => !change.Removes(spec.Name) || spec.Labels.GetValueOrDefault(StackSpec.NamespaceLabel) != stack)
         .ExceptBy(change.Services.Select(spec => spec.Name), spec => spec.Name, StringComparer.Ordinal).Concat(change.Services)
         .SelectMany(spec => VolumeMounts.All(spec.TaskTemplate).Select(mount => (Service: spec, Mount: mount)))
         .ToLookup(use => VolumeMounts.Key(use.Service.Name, use.Mount), StringComparer.Ordinal);
