@@ -9,13 +9,29 @@ public static class MaskedValuePlan
     /// <summary>A longer number hardly occurs in a text by chance, and may be a PIN.</summary>
     private const int MaxOrdinaryDigits = 7;
 
+    private static readonly char[] WordSeparators = [' ', '\t', '"', '\''];
+
     /// <param name="names">The names of objects. Clients refer to objects by them, so a value that is part of one is shown.</param>
     public static List<KeyValuePair<string, string>> Choose(IEnumerable<KeyValuePair<string, string>> values, Lazy<string> names) =>
     [
-        .. from pair in values.SelectMany(ListSecretParts).Distinct()
+        .. from pair in values.SelectMany(ListWithWords).SelectMany(ListSecretParts).Distinct()
            where pair.Value.Length >= ValueMask.MinLength && !names.Value.Contains(pair.Value, StringComparison.Ordinal)
            select pair,
     ];
+
+    /// <summary>A command's text is split into words, so each word of a value can stand alone. The name of a flag is no secret.</summary>
+    private static IEnumerable<KeyValuePair<string, string>> ListWithWords(KeyValuePair<string, string> variable)
+    {
+        yield return variable;
+        var words = variable.Value.Split(WordSeparators, StringSplitOptions.RemoveEmptyEntries);
+        foreach (var word in words.Length > 1 ? words : [])
+        {
+            if (!word.StartsWith('-'))
+                yield return new(variable.Key, word);
+            else if (word.Split('=', 2) is [_, { Length: > 0 } argument])
+                yield return new(variable.Key, argument);
+        }
+    }
 
     /// <summary>A program may print the password of a URL by itself.</summary>
     private static IEnumerable<KeyValuePair<string, string>> ListSecretParts(KeyValuePair<string, string> variable)

@@ -142,4 +142,22 @@ public sealed class VariableTests : CheckoutScene
             "${PW} ${PW} ${LEVEL} warning release-2b",
             ClusterMasks.For(Cluster.Leader.State).OfUser(null).Hide("correct-horse battery-staple 48151623 warning release-2b"));
     }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_value_that_a_command_splits_into_words_is_hidden_without_its_flags(bool isStored)
+    {
+        const string Flags = "FLAGS=--requirepass correct-horse --masterauth=battery-staple --loglevel warning";
+        Write("compose.yml", "services: {web: {image: localhost:1/app, command: 'idle ${FLAGS}'}}");
+        Write(isStored ? "stored.env" : ".env", Flags);
+        if (isStored)
+            (await RunAsync("stack env set --env-file stored.env app")).Succeeded();
+        await DeployAsync();
+
+        var mask = ClusterMasks.For(Cluster.Leader.State).OfUser(null);
+        Assert.Equal(
+            "idle --requirepass ${FLAGS} --masterauth=${FLAGS} --loglevel warning",
+            string.Join(' ', Find("web")!.Spec.TaskTemplate.ContainerSpec!.Args.Select(word => mask.Hide(word))));
+    }
 }
