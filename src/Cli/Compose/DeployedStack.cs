@@ -13,6 +13,9 @@ internal sealed record DeployedStack(string Name, IReadOnlyList<ServiceSpec> Ser
     internal bool ReadsOverride { get; init; } =
         Services.Count == 0 || Services.Any(service => ComposeRules.Has(service.Labels, ComposeRules.Override));
 
+    /// <inheritdoc cref="Shared.Model.Changes.StackInputs.Dialect"/>
+    internal Dialect? RecordedDialect { get; init; }
+
     /// <summary>The service with this key in the file; null if it is new.</summary>
     internal ServiceSpec? Find(string key) => byName[$"{Name}_{key}"].FirstOrDefault();
 }

@@ -109,7 +109,7 @@ internal static class FormerReadingPlan
         if (isAsDeployed && isScript && (gainsKeys || ModelJson.Digest(before) != ModelJson.Digest(after)))
             yield return $"service {deployed.Name} would run again, also if it has completed";
         else if (isAsDeployed && gainsKeys)
-            yield return $"service {deployed.Name} would get new tasks with empty anonymous volumes, because keys such as container_name now apply";
+            yield return $"service {deployed.Name} would get new tasks, because keys such as container_name now apply";
 
         TaskSpec? Find(StackSpec stack) => stack.Services.FirstOrDefault(service => service.Name == deployed.Name)?.TaskTemplate;
     }

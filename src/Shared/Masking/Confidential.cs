@@ -41,7 +41,7 @@ public static class Confidential
     [
         ChangedSetting.ImageKey, "platform", "ports", "forced updates", "deploy.replicas", "deploy.resources.", "deploy.restart_policy.",
         "deploy.update_config.", "deploy.rollback_config.", "deploy.placement.", "x-orch.autoscale", "x-orch.canary", "x-orch.schedule",
-        "x-orch.on_failure", "x-orch.protected", "x-orch.placement",
+        "x-orch.on_failure", "x-orch.protected", "x-orch.placement", "dialect", "Compose rules",
     ];
 
     /// <summary>The same for the ends of the keys of volumes.</summary>

@@ -1,4 +1,5 @@
 using Orchestrator.Manager.State.Tasks;
+using Orchestrator.Manager.State.Networking;
 using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.ProjectFiles;
@@ -122,6 +123,34 @@ public sealed class EndTests : CheckoutScene
         await ReleaseAsync(Compose, worker: "volumes: ['/var/run/docker.sock:/app/socket']");
         Assert.Single(PlacementGroup.ListMovable(Find("web")!.Spec));
         Assert.Single(TasksOf("seed"));
+    }
+
+    [Fact]
+    public async Task The_networks_follow_the_dialect_through_a_deploy_and_a_rollback()
+    {
+        await ReleaseAsync(Compose);
+        await ReleaseAsync(Stated, worker: "environment: [V=2]");
+        Assert.Equal((false, false), DescribeNetwork());
+        (await RunAsync("stack rollback --detach app")).Succeeded();
+        Assert.Equal((true, true), DescribeNetwork());
+
+        (bool Floods, bool IsOpen) DescribeNetwork()
+        {
+            var network = Cluster.Leader.State.NetworkNamed("app_default")!;
+            return (ComposeNetworks.Floods(network), ComposeNetworks.Contains(Cluster.Leader.State, network));
+        }
+    }
+
+    [Fact]
+    public async Task A_stack_keeps_its_dialect_when_another_client_removes_the_labels()
+    {
+        await ReleaseAsync(Compose);
+        foreach (var service in (string[])["web", "worker", "seed"])
+            (await RunAsync($"service update --detach --label-rm {Dialect.Label} --label-rm {ComposeRules.Label} app_{service}")).Succeeded();
+
+        await ReleaseAsync(top: "");
+
+        Assert.Same(Dialect.Compose, Dialect.FromLabels(Find("worker")!.Spec.Labels));
     }
 
     private static ServiceTaskStatus Completed => new() { State = TaskState.Complete };

@@ -27,10 +27,10 @@ internal static class PastedProject
         Invocation call, string stack, byte[] text, StoredVariables variables, CancellationToken stop)
     {
         var deployed = await StackFiles.FetchAsync(call.Client, stack, stop);
-        var inputs = variables.AddTo(CreateInputs(stack, text)) with
+        var inputs = variables.AddTo(CreateInputs(stack, text) with
         {
             Deployed = deployed, ExpireAfter = PreviewDeploy.KeepLifetime(variables, deployed),
-        };
+        });
         var result = ComposeReader.Read(inputs);
         List<Problem> problems = [.. result.Problems.Select(problem => WithoutFolder(problem, inputs.Folder)), .. ListBuilds(result.File)];
         if (problems.Count > 0)

@@ -154,7 +154,7 @@ internal sealed class ServiceWaiter(Invocation call)
 
     private static IEnumerable<string> DescribeOthers(IEnumerable<ProgressLine> lines) =>
         from line in lines
-        where line.State != VerdictState.Running
+        where line is { State: not VerdictState.Running, IsVerifying: false }
         select $"WARNING: {line.Name} is not part of this change, but is not working: {line.Text}. "
             + $"See: orch service ps {ShellQuoting.Quote(line.Name)}";
 

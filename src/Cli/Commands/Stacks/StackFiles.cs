@@ -39,7 +39,7 @@ internal static class StackFiles
         if (lifetime is not null && variables.Stored.ExpireAfter is null)
             PreviewDeploy.RequireNew(deployed!);
         lifetime ??= PreviewDeploy.KeepLifetime(variables, deployed!);
-        inputs = variables.AddTo(inputs) with { Deployed = OverrideFile.Record(deployed!, inputs), ExpireAfter = lifetime };
+        inputs = variables.AddTo(inputs with { Deployed = OverrideFile.Record(deployed!, inputs), ExpireAfter = lifetime });
         var result = ComposeReader.Read(inputs);
         var known = repeatsWarnings || result.File is null ? null : variables.Stored.Inputs;
         var file = await ReportAsync(call.Shell, result with { Warnings = [.. result.Warnings.Where(IsNew)] });

@@ -39,9 +39,12 @@ internal sealed class StoredVariables(EngineClient client, string stack, Cancell
         return new(EnvironmentList.ByName(stored.Env).Concat(running));
     }
 
-    /// <summary>The inputs with these variables.</summary>
+    /// <summary>The inputs with these variables, and with the stack's recorded dialect.</summary>
     internal ComposeInputs AddTo(ComposeInputs inputs) => inputs with
     {
+        Deployed = inputs.Deployed is { Services.Count: > 0 } deployed
+            ? deployed with { RecordedDialect = Dialect.Find(Stored.Inputs?.Dialect) }
+            : inputs.Deployed,
         Stored = Find, StoredNames = () => Values.Keys, UsedFromDotEnv = name => fromDotEnv.Add(name),
     };
 

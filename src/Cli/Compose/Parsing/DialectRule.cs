@@ -15,7 +15,8 @@ internal static class DialectRule
     {
         // The file that the dashboard makes of a stack has the stored labels.
         var inFile = services.Select(service => Dialect.FromLabels(service.Map("deploy")?.Labels("labels") ?? []));
-        var known = stated ?? FindOnly(stack.Services.Select(service => Dialect.Of(service.Labels))) ?? FindOnly(inFile);
+        var deployed = stack.Services.Select(one => Dialect.FromLabels(one.Labels) ?? stack.RecordedDialect ?? Dialect.Of(one.Labels));
+        var known = stated ?? FindOnly(deployed) ?? FindOnly(inFile);
         if (known is not null)
             return new(known);
         var isForSwarm = services.Any(service => IsForSwarm(service, version, services));

@@ -25,7 +25,7 @@ internal static class FileQuestionPlan
             LostServices = lost, FormerlySupplied = recorded.Supplied ?? [],
             Inputs = file.Inputs with
             {
-                HasAnswers = true, Answers = recorded.Answers,
+                HasAnswers = true, Answers = recorded.Answers, Dialect = file.Dialect?.Value.Name,
                 Supplied = variables.ListSupplied(), Services = [.. own, .. lost], LocalFields = LocalFieldFinder.Find(spec, local),
             },
         };

@@ -4,6 +4,7 @@ using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.History;
 using Orchestrator.Shared.Changes;
+using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.Model.Compatibility;
@@ -27,7 +28,7 @@ internal static partial class InputRecordPlan
         var answers = record.Answers?.Where(answer => !KnownNotices.IsKey(answer.Key) || !HasFailed(state, stack)).ToDictionary();
         return new()
         {
-            Files = ListFiles(state, stack), Supplied = record.Supplied, Services = record.Services,
+            Files = ListFiles(state, stack), Supplied = record.Supplied, Services = record.Services, Dialect = record.Dialect,
             Answers = answers, HasAnswers = KeepsAnswers(state) ? true : null,
 
             // No response has a hash of a secret's data.
@@ -103,6 +104,7 @@ internal static partial class InputRecordPlan
         if (stated is not { HasAnswers: true, Answers: var answers })
             return record;
         record = record with { Answers = Limit(answers?.Keys)?.ToDictionary(key => key, key => answers![key], StringComparer.Ordinal) };
+        record = record with { Dialect = Dialect.Find(stated.Dialect)?.Name };
         return stated.Files.Count == 0 ? record : record with { Supplied = Limit(stated.Supplied), Services = Limit(stated.Services) };
 
         static List<string>? Limit(IEnumerable<string>? names) =>

@@ -5,6 +5,7 @@ using Orchestrator.Manager.State.Networking;
 using Orchestrator.Manager.State.Replay;
 using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Networking;
 
@@ -19,7 +20,7 @@ internal static class StackNetworkSteps
     {
         var isCompose = draft.Has(ApplyChanges.ComposeNetworks) && ComposeNetworks.AreUsedBy(command.Spec);
         if (isCompose)
-            wanted = WithDialect(wanted);
+            wanted = wanted with { Labels = WithDialect(wanted.Labels, Dialect.Compose) };
         if (draft.NetworkNamed(wanted.Name) is not { } existing)
             return Create(draft, wanted, id);
         if (isCompose && ComposeNetworks.IsReplaced(command, existing, wanted))
@@ -34,6 +35,20 @@ internal static class StackNetworkSteps
             draft.Refuse(RefusalKind.Conflict,
                 $"network {wanted.Name} exists with another {setting}: networks can't be changed, remove it first", Where(wanted));
         return new(Kind, wanted.Name, existing.Id.Value, StackAction.Unchanged);
+    }
+
+    /// <summary>Gives the stack's own networks the dialect that its services have now.</summary>
+    internal static void FollowDialect(Draft draft, string stack)
+    {
+        var dialects = draft.ServiceIndex.InStack(stack).Select(service => Dialect.Of(service.Spec.Labels)).ToList();
+        if (!draft.Has(ClusterCapabilities.NetworkDialects) || dialects.Count == 0)
+            return;
+        var dialect = dialects.Find(one => one.HasOpenNetworks) ?? dialects[0];
+        foreach (var network in draft.Networks.Values.Where(network => StackSteps.InStack(network.Labels, stack)))
+        {
+            if (Dialect.Of(network.Labels) != dialect)
+                draft.Put(network with { Labels = WithDialect(network.Labels, dialect) });
+        }
     }
 
     /// <summary>As in Compose, a network stays for the services of other stacks.</summary>
@@ -77,14 +92,8 @@ internal static class StackNetworkSteps
         && NetworkFamilies.From(network).SequenceEqual(NetworkFamilies.From(wanted))
         && network.Options.Where(option => option.Key != VxlanId.Option).ToHashSet().SetEquals(wanted.Options);
 
-    private static NetworkCreateRequest WithDialect(NetworkCreateRequest wanted)
-    {
-        var labels = new SortedDictionary<string, string>(wanted.Labels.ToDictionary(), StringComparer.Ordinal)
-        {
-            [Dialect.Label] = Dialect.Compose.Name,
-        };
-        return wanted with { Labels = labels };
-    }
+    private static SortedDictionary<string, string> WithDialect(IReadOnlyDictionary<string, string> labels, Dialect dialect) =>
+        new(labels.ToDictionary(), StringComparer.Ordinal) { [Dialect.Label] = dialect.Name };
 
     /// <summary>Two files need not agree on the settings that their services cannot notice: bridge and overlay mean the same.</summary>
     private static NetworkCreateRequest AsGuest(NetworkCreateRequest wanted, Network existing) => wanted with

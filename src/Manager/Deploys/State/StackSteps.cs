@@ -43,6 +43,8 @@ internal static class StackSteps
         foreach (var (service, id) in spec.Services.Zip(command.ServiceIds))
             changes.Add(Service(draft, command, RetiredPayloadSteps.WithSuccessors(service, successors), id, services));
 
+        StackNetworkSteps.FollowDialect(draft, command.Name);
+
         // Ports are checked when every service has its new ones, so that two services of a stack can exchange theirs.
         var cycle = new Lazy<IReadOnlyList<string>?>(() => DependencySteps.FindCycle(draft));
         foreach (var (id, stored, where) in services.All)

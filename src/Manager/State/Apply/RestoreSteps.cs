@@ -86,6 +86,7 @@ internal static class RestoreSteps
         changes.AddRange(StackSteps.Prune(draft, target.Name, services.Select(m => m.Name)));
         var restored = services.ConvertAll(item => Service(draft, target, item));
         changes.AddRange(restored);
+        StackNetworkSteps.FollowDialect(draft, target.Name);
 
         // As in a deploy, ports and dependencies are checked when every service has its spec.
         var cycle = new Lazy<IReadOnlyList<string>?>(() => DependencySteps.FindCycle(draft));

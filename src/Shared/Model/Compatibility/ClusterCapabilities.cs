@@ -19,13 +19,16 @@ public static class ClusterCapabilities
     {
         StoredProperties =
         [
-            "Inputs.Answers", "Inputs.HasAnswers", "Inputs.LocalFields", "Inputs.Services", "Inputs.Supplied", "Spec.Removed",
-            "StoredDeploy.StatesPause",
+            "Inputs.Answers", "Inputs.Dialect", "Inputs.HasAnswers", "Inputs.LocalFields", "Inputs.Services", "Inputs.Supplied",
+            "Spec.Removed", "StoredDeploy.StatesPause",
         ],
     });
 
     /// <summary>A rollback gives a completed service its earlier spec, and does not run it.</summary>
     public static ClusterCapability HeldRollbacks { get; } = Add(new("a rollback that runs no seed", Release16, CapabilityScope.Managers));
+
+    /// <summary>A deploy or a rollback gives the stack's networks the dialect of its services.</summary>
+    public static ClusterCapability NetworkDialects { get; } = Add(new("a network's new dialect", Release16, CapabilityScope.Managers));
 
     /// <summary>Under an older manager, a paused task only counts as not ready.</summary>
     public static ClusterCapability PausedTasks { get; } = Add(new("a paused task", Release16, CapabilityScope.Managers)
