@@ -8,6 +8,9 @@ namespace Orchestrator.Shared.ProjectFiles;
 /// <remarks>A group is stored as an empty owned volume, and a membership as a mount of it that no container gets.</remarks>
 public sealed class PlacementGroup
 {
+    /// <summary>After a stack's name, the names of the groups for its services that use the engine's socket, or their host.</summary>
+    public const string EngineSuffix = "_engine-group", HostSuffix = "_host-group";
+
     private readonly Mount mount;
 
     private PlacementGroup(Mount mount) => this.mount = mount;
@@ -19,6 +22,10 @@ public sealed class PlacementGroup
 
     /// <summary>The members stay on the node with <see cref="Path"/>, until an operator abandons it. Others move together.</summary>
     public bool IsPinned => Label(mount, PlacementLabel) == PathPlacement;
+
+    /// <summary>No key has asked for the group: orch has concluded that the file was written for one host.</summary>
+    public bool AssumesOneHost =>
+        Name.EndsWith(EngineSuffix, StringComparison.Ordinal) || Name.EndsWith(HostSuffix, StringComparison.Ordinal);
 
     /// <summary>The member has joined the group of another stack.</summary>
     public bool IsExternal => Label(mount, StackSpec.NamespaceLabel) is null;

@@ -117,12 +117,26 @@ public sealed class EndTests : CheckoutScene
     }
 
     [Fact]
-    public async Task A_tool_that_comes_later_gets_the_stack_on_its_node_and_runs_no_seed_again()
+    public async Task A_tool_that_comes_later_gets_the_stack_on_its_node_by_consent_and_runs_no_seed_again()
     {
         await ReleaseAsync(Compose);
-        await ReleaseAsync(Compose, worker: "volumes: ['/var/run/docker.sock:/app/socket']");
+        WriteRelease(Compose, worker: "volumes: ['/var/run/docker.sock:/app/socket']");
+        Assert.Equal("TasksRegrouped", await ListCodesAsync());
+
+        await DeployAsync("--accept TasksRegrouped");
+        await DeployAsync();
+
         Assert.Single(PlacementGroup.ListMovable(Find("web")!.Spec));
         Assert.Single(TasksOf("seed"));
+    }
+
+    [Fact]
+    public async Task A_tool_for_its_own_node_asks_nothing_and_replaces_no_other_task()
+    {
+        const string Socket = "{type: bind, source: /var/run/docker.sock, target: /app/socket, x-orch: {data: local}}";
+        await ReleaseAsync(Compose);
+        await ReleaseAsync(Compose, worker: $"volumes: [{Socket}]");
+        Assert.Single(TasksOf("web"));
     }
 
     [Fact]
@@ -164,9 +178,14 @@ public sealed class EndTests : CheckoutScene
         await Cluster.RunUntilAsync(() => false, TimeSpan.FromSeconds(30));
     }
 
-    /// <summary>The keys of <c>web</c> select the dialect swarm.</summary>
     private Task<ShellResult> ReleaseAsync(string top, string keys = "", string worker = "", string seed = Seed)
     {
+        WriteRelease(top, keys, worker, seed);
+        return DeployAsync();
+    }
+
+    /// <summary>The keys of <c>web</c> select the dialect swarm.</summary>
+    private void WriteRelease(string top, string keys = "", string worker = "", string seed = Seed) =>
         Write("compose.yml", $$"""
             {{top}}
             services:
@@ -174,6 +193,4 @@ public sealed class EndTests : CheckoutScene
               worker: { {{Idle}}, {{worker}} }
               seed: { {{seed}}, {{keys}} }
             """);
-        return DeployAsync();
-    }
 }

@@ -1,3 +1,4 @@
+using Orchestrator.Manager.State.Networking;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Model;
@@ -67,7 +68,8 @@ public sealed class BehaviourTests
             foreach (var file in files)
             {
                 scene.Write("compose.yml", file);
-                hasSucceeded = (await scene.TryAsync("--prune")).ExitCode == 0 && scene.Cluster.Leader.State.Deploys["app"].Status.HasSucceeded;
+                var ran = await scene.TryAsync("--prune --accept TasksRegrouped");
+                hasSucceeded = ran.ExitCode == 0 && scene.Cluster.Leader.State.Deploys["app"].Status.HasSucceeded;
             }
 
             return hasSucceeded ? await scene.DescribeAsync(end) : "the deploy fails";
@@ -77,7 +79,8 @@ public sealed class BehaviourTests
         {
             var names = Cluster.Leader.State.ServiceIndex.InStack("app").Select(service => service.Spec.Name["app_".Length..])
                 .Where(name => name != "seed").Order(StringComparer.Ordinal).ToList();
-            var lines = names.ConvertAll(Describe);
+            var (lines, state) = (names.ConvertAll(Describe), Cluster.Leader.State);
+            lines.Add($"the network floods: {ComposeNetworks.Floods(state.NetworkNamed("app_default")!)}");
             var running = names.SelectMany(TasksOf).Where(task => task.IsServing).Select(task => task.Id).ToHashSet();
             var exit = new ServiceTaskStatus { State = end, Cause = "TaskExited", ContainerStatus = new() { ExitCode = 1 } };
             Cluster.TaskFault = task => !running.Contains(task.Id) ? null : end == TaskState.Failed ? exit : new() { State = end };

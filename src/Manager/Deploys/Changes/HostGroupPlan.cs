@@ -117,7 +117,7 @@ internal sealed class HostGroupPlan(ClusterState state, string stack, StackPaths
     private bool HasCopies(TaskSpec task, PlacementGroup group) => VolumeMounts.All(task).Any(one => VolumeMounts.Policy(one).Copies > 0)
         || (group.IsExternal && DataVolumes.MountedBy(task).Any() && VolumeLabels.Parse(paths.VolumeDefaults).Copies > 0);
 
-    private static string GroupNameOf(string? stack) => $"{stack}_host-group";
+    private static string GroupNameOf(string? stack) => stack + PlacementGroup.HostSuffix;
 
     private static bool IsSingle(ServiceSpec service) =>
         !service.Mode.IsGlobal && !ReplicaSharing.HasSeveralSlots(service.Mode) && AutoscaleOptions.Effective(service)?.Max is not > 1;

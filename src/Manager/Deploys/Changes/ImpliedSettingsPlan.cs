@@ -55,7 +55,7 @@ internal static class ImpliedSettingsPlan
     private static IEnumerable<string> ListGroups(ServiceSpec spec) => PlacementGroup.List(spec.TaskTemplate).Select(group => group.Name);
 
     /// <summary>The group of the engine's socket brings Compose's labels.</summary>
-    private static ServiceSpec WithGroupsOf(ServiceSpec old, ServiceSpec spec)
+    internal static ServiceSpec WithGroupsOf(ServiceSpec old, ServiceSpec spec)
     {
         spec = PlacementGroup.List(spec.TaskTemplate).Aggregate(spec, (member, group) => group.Remove(member));
         spec = PlacementGroup.List(old.TaskTemplate).Aggregate(spec, (member, group) => group.Add(member));

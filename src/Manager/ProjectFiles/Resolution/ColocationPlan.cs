@@ -40,7 +40,7 @@ internal static class ColocationPlan
         if (user is null || services.Count == 1)
             return new(services, messages);
         var written = context.FindStated(NodePaths.FindSocket(user)!.Source);
-        var group = PlacementGroup.CreateMovable($"{context.Stack}_engine-group", context.Stack);
+        var group = PlacementGroup.CreateMovable(context.Stack + PlacementGroup.EngineSuffix, context.Stack);
         if (written is { IsLocal: true })
             return new(services, messages);
         var isWanted = Dialect.Find(context.Paths.Dialect) is { AssumesOneHost: true } || written is { AsksForVolume: true };

@@ -260,6 +260,10 @@ public static partial class ProblemTypes
         "service {name} runs its earlier image {image} on {data}, whose files the newer image may have upgraded",
         "if it does not start, go back to the newer image, or restore a backup of that time");
 
+    public static ProblemType TasksRegrouped { get; } = Loss(
+        "has moved the services of stack {name} to one node",
+        "the running tasks of {services} are replaced, because a service with docker.sock or the host's network needs them on its node");
+
     /// <summary>Whether the loss refuses a change about which nobody can be asked. The others only warn a script.</summary>
     public static bool NeedsConsent(ProblemType loss) =>
         new[] { BackupsEnded, StandbysRemoved, RouteUnprotected, StackUnprotected, FileDropped, DatabaseDowngraded }.Contains(loss);

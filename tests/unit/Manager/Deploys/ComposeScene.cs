@@ -27,9 +27,9 @@ public abstract class ComposeScene : AppliedApiScene
     }
 
     /// <summary>Returns the deploy's lines and warnings.</summary>
-    private protected async Task<string> UpAsync(StackSpec stack)
+    private protected async Task<string> UpAsync(StackSpec stack, string query = "")
     {
-        var reply = ModelJson.Read<StackReply>((await SucceedAsync("PUT", PathOf(stack), Json(stack))).Bytes);
+        var reply = ModelJson.Read<StackReply>((await SucceedAsync("PUT", PathOf(stack) + query, Json(stack))).Bytes);
         Converge();
         return string.Join('\n', reply.Plan!.Mounts.Concat(reply.Warnings));
     }

@@ -26,10 +26,11 @@ public sealed class HostGroupTests : ComposeScene
     }
 
     [Fact]
-    public async Task Services_that_are_deployed_apart_come_together_at_the_next_deploy()
+    public async Task Services_that_are_deployed_apart_come_together_only_if_that_is_accepted()
     {
         await UpAsync(OnHost with { Paths = null });
-        await UpAsync(OnHost);
+        await RefusedAsync(OnHost, "--accept TasksRegrouped");
+        await UpAsync(OnHost, "?accept=TasksRegrouped");
         Assert.Equal("222", Nodes);
     }
 

@@ -21,7 +21,7 @@ internal static class ChangedDefaultsPlan
         ("starts a routed service without data before it stops the old task", stack => stack.Exists(StartsFirst)),
         ("restarts a service without \"restart\" that exits with 0 after its deploy", stack => stack.Exists(EndsInSwarm)),
         ("applies the keys that Swarm ignores, such as container_name", stack => stack.Exists(IgnoresKeys)),
-        ("moves all its services to one node, because one has docker.sock", stack => stack.Count > 1 && stack.Exists(LacksGroup)),
+        ("asks to move its services to one node, because one has docker.sock", stack => stack.Count > 1 && stack.Exists(LacksGroup)),
     ];
 
     internal static IEnumerable<string> List(IEnumerable<ServiceSpec> services)
