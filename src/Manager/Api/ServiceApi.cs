@@ -88,7 +88,8 @@ internal sealed class ServiceApi(ClusterAccess access, PinImage pin)
     private Task InspectAsync(ApiRequest request)
     {
         var service = AsSent(ClusterLookup.Service(access.StateFor(request), request.Argument("id")));
-        return request.ReplyAsync(request.Flag("insertDefaults") ? service with { Spec = ServiceDefaults.Fill(service.Spec) } : service);
+        var spec = request.Flag("insertDefaults") ? SafeUpdateRules.WithDefaults(access.State, service) : service.Spec;
+        return request.ReplyAsync(service with { Spec = spec });
     }
 
     private async Task CreateAsync(ApiRequest request)

@@ -119,7 +119,9 @@ internal static class UpdatePlan
             return null;
         if (service.PreviousSpec is not { } previous || context.IsRollingBack)
             return Fail(context, reason);
-        if (context.Rollout.OnFailure != FailureAction.RollBack && !SafeUpdateRules.RollsBack(context))
+        bool IsMonitored(ServiceTask task) =>
+            context.HasNewestVersion(task) && !(task.RunningSince + context.Rollout.Monitor <= context.Now);
+        if (context.Rollout.OnFailure != FailureAction.RollBack && !SafeUpdateRules.RollsBack(context.State, service, IsMonitored))
             return Fail(context, reason);
         if (context.FindRemoved(previous.TaskTemplate) is { } removed)
             return Fail(context, $"{reason}; it is not rolled back, because the previous spec needs the removed {removed}");

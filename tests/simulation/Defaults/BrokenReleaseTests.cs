@@ -46,6 +46,8 @@ public sealed class BrokenReleaseTests : CheckoutScene
         await ReleaseAsync("idle", keys);
         if (hasData)
             await WriteDataAsync();
+        var shown = await RunAsync("service inspect --format {{.Spec.UpdateConfig.Order}} app_web");
+        Assert.Equal(startsFirst ? "start-first" : "stop-first", shown.Output.Trim());
         var old = Assert.Single(TasksOf("web")).Id;
         Cluster.TaskFault = task => task.Id == old ? null : new() { State = TaskState.Starting };
 

@@ -1,7 +1,5 @@
 using Orchestrator.Manager.Deploys.State;
-using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
-using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Model;
@@ -10,7 +8,7 @@ using Orchestrator.Shared.ProjectFiles;
 using Orchestrator.Shared.Scheduling;
 using Orchestrator.Shared.Volumes;
 
-namespace Orchestrator.Manager.Orchestration;
+namespace Orchestrator.Manager.State.Tasks;
 
 /// <summary>
 /// The defaults by which a broken release does not take a site down. They hold for the services of <c>orch stack deploy</c> whose file says
@@ -28,10 +26,24 @@ internal static class SafeUpdateRules
         return !ListTemplates(service).Any(template => HasData(state, template) || HoldsHost(template)) && !IsSingular(state, service);
     }
 
-    /// <summary>For an update that has failed: nothing serves any more, and the previous version did until the update stopped it.</summary>
-    internal static bool RollsBack(ServiceContext context)
+    /// <summary>The service's spec for <c>?insertDefaults=true</c>, with the orders that its update and its rollback have.</summary>
+    internal static ServiceSpec WithDefaults(ClusterState state, Service service)
     {
-        var (state, service) = (context.State, context.Service);
+        var filled = ServiceDefaults.Fill(service.Spec);
+        return filled with
+        {
+            UpdateConfig = WithOrder(filled.UpdateConfig, service.Spec.UpdateConfig),
+            RollbackConfig = WithOrder(filled.RollbackConfig, service.Spec.RollbackConfig),
+        };
+
+        UpdateConfig? WithOrder(UpdateConfig? shown, UpdateConfig? stated) =>
+            shown is not null && StartsFirst(state, service, stated) ? shown with { Order = "start-first" } : shown;
+    }
+
+    /// <summary>For an update that has failed: nothing serves any more, and the previous version did until the update stopped it.</summary>
+    /// <param name="isMonitored">Whether a task is of the update, and may still fail like its sibling.</param>
+    internal static bool RollsBack(ClusterState state, Service service, Func<ServiceTask, bool> isMonitored)
+    {
         var stack = state.Deploys.GetValueOrDefault(StackNames.FromLabels(service.Spec.Labels) ?? "");
         var isStated = service.Spec.UpdateConfig?.FailureAction is { Length: > 0 } || stack?.StatedAction is not null;
         if (isStated || !IsOfStackFile(service) || service.Migration is not null)
@@ -39,14 +51,10 @@ internal static class SafeUpdateRules
         if (ListTemplates(service).Any(template => HasData(state, template)) || SharesChangedFiles(state, service))
             return false;
         var tasks = state.Tasks.OfService(service.Id).ToList();
-        return tasks.Exists(WasStopped) && !tasks.Exists(IsProven);
+        return tasks.Exists(WasStopped) && !tasks.Exists(task => task.IsServing && !isMonitored(task));
 
         bool WasStopped(ServiceTask task) => task is { RunningSince: not null, Status.State: TaskState.Shutdown }
             && ReferenceEquals(task.Spec, service.PreviousSpec?.TaskTemplate);
-
-        // A new task that is still monitored may be about to fail like its sibling.
-        bool IsProven(ServiceTask task) =>
-            task.IsServing && (!context.HasNewestVersion(task) || task.RunningSince + context.Rollout.Monitor <= context.Now);
     }
 
     private static bool IsOfStackFile(Service service) => service.Spec.Labels.ContainsKey(Dialect.Label);
