@@ -26,7 +26,7 @@ internal sealed class LabClusterJoiner(LabPaths paths, LabState state, Shell she
         var first = state.Hosts[0];
 
         // A lab's public addresses never leave this machine, so its user decides about the encryption.
-        var isPublic = AddressText.TryRead(first.Address, out var address) && !AddressScope.IsPrivate(address);
+        var isPublic = state.Hosts.Any(host => AddressText.TryRead(host.Address, out var address) && !AddressScope.IsPrivate(address));
         var request = new SwarmInitRequest
         {
             ListenAddr = ListenAddress, AdvertiseAddr = first.Address, Spec = new() { WireGuard = isPublic ? new() : null },
