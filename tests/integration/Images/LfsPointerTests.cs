@@ -17,7 +17,7 @@ public sealed class LfsPointerTests
         await BuildAsync(ignored: "*.png");
 
         Task<string> BuildAsync(string ignored) => store.BuildAsync(
-            "FROM scratch\nCOPY . /app\n", new ChrootRunner(), new() { Context = Stream.Null, Tags = ["site"] },
+            "FROM scratch\nCOPY . /app\n", new ChrootRunner(), new() { Context = Stream.Null, Tags = ["site"], IsForDeploy = true },
             TestImages.TextFile("logo.png", Pointer), TestImages.TextFile("notes.txt", $"A pointer reads:\n{Pointer}"),
             TestImages.TextFile(".dockerignore", ignored));
     }
