@@ -113,7 +113,7 @@ public sealed record PathReport
     /// <summary>The reason why the node has not responded.</summary>
     public string? Problem { get; init; }
 
-    /// <summary>The paths and volumes about which the caller may not ask.</summary>
+    /// <summary>The paths about which the caller may not ask.</summary>
     public IReadOnlyList<string> Withheld { get; init => field = value ?? []; } = [];
 
     /// <summary>The paths that a running container mounts although they are gone, as after a rename.</summary>

@@ -63,8 +63,8 @@ internal sealed class MissingDataChecks(Invocation call, ComposeFile file, strin
         var nodes = await new StackPathClient(call, stack).AskNodesAsync(query, stop);
         var exists = nodes.Any(node => node.Volumes.Count > 0 || node.DriverVolumes is [_, ..]);
 
-        // The manager refuses a deployer's mount of a withheld volume, and names the grant.
-        if (exists || nodes.Any(node => node.Withheld.Contains(name)))
+        // No node is asked about a volume that a deployer may not mount. The manager refuses that mount, and names the grant.
+        if (exists || nodes.Count == 0)
             return new();
         var subject = $"{volume.At}: the external volume {name}";
         if (nodes.FirstOrDefault(node => node.Problem is not null) is { } silent)

@@ -56,11 +56,9 @@ public sealed class StackPathAccess(ISwarmNode node, AskNodes ask, TimeProvider 
         var primaries = query.Volumes.Select(volume => state.Volumes.GetValueOrDefault(volume.Name)?.Primary).ToList();
         var asksAll = query.Paths.Count > 0 || primaries.Contains(null);
         List<Node> nodes = [.. state.Nodes.Values.Where(asked => asksAll || primaries.Contains(asked.Id))];
-        List<string> withheld = [.. ListSources(wanted).Except(ListSources(query), StringComparer.Ordinal)];
+        List<string> withheld = [.. wanted.Paths.Except(query.Paths, StringComparer.Ordinal)];
         var reports = await askNodes(nodes, query with { Stack = stack }, request.Stop);
         return [.. nodes.Zip(reports, (asked, report) => WithNode(asked, report) with { Withheld = withheld })];
-
-        static IEnumerable<string> ListSources(PathQuery asked) => asked.Paths.Concat(asked.Volumes.Select(volume => volume.Name));
     }
 
     internal static PathReport WithNode(Node asked, PathReport report) =>

@@ -10,7 +10,7 @@ public sealed class MissingDataTests
     [InlineData("GET /volumes/db", """{"Name":"db"}""", 0, "^$")]
     [InlineData(AskNodes, """[{"NodeID":"a"},{"NodeID":"b","Volumes":[{"Name":"db"}]}]""", 0, "^$")]
     [InlineData(AskNodes, """[{"NodeID":"a"},{"NodeID":"b","DriverVolumes":["db"]}]""", 0, "^$")]
-    [InlineData(AskNodes, """[{"NodeID":"a","Withheld":["db"]}]""", 0, "^$")]
+    [InlineData(AskNodes, "[]", 0, "^$")]
     [InlineData(AskNodes, """[{"NodeID":"b","Problem":"it is down"}]""", 1, "would start empty.*it is down")]
     public async Task An_external_volume_that_no_node_reports_is_refused(string call, string response, int code, string error)
     {
