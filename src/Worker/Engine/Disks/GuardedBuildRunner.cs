@@ -27,14 +27,21 @@ internal sealed class GuardedBuildRunner(IBuildRunner steps, IRuntime runtime, S
         var exit = steps.RunAsync(step, output, ends.Token);
         try
         {
+            var wasFull = false;
             while (!stop.IsCancellationRequested
                 && await Task.WhenAny(exit, Task.Delay(DiskFloor.PollInterval(disk, MinInterval, MaxInterval), time, ends.Token)) != exit)
-                disk = await RequireSpaceAsync(step, disk, stop);
+            {
+                var seen = FileSystemUsage.Read(step.UpperDir);
+                wasFull |= seen is { Bytes: > 0, AvailableBytes: 0 };
+                disk = await RequireSpaceAsync(step, disk, seen, stop);
+            }
+
             var code = await exit;
 
-            // The step may have filled the disk between two looks.
+            // The step may have filled the disk between two looks, and the clean-up may have freed space too late for it.
             disk = FileSystemUsage.Read(step.UpperDir);
-            return code == 0 || DiskFloor.Fits(disk) ? code : throw FreeSpaceGuard.NoSpace(Subject, disk);
+            var hadRoom = !wasFull && DiskFloor.Fits(disk);
+            return code == 0 || hadRoom ? code : throw FreeSpaceGuard.NoSpace(Subject, disk);
         }
         finally
         {
@@ -44,9 +51,9 @@ internal sealed class GuardedBuildRunner(IBuildRunner steps, IRuntime runtime, S
     }
 
     /// <summary>Expects that the disk loses as much until the next look as since the last, up to the floor's size.</summary>
-    private async Task<FileSystemUsage> RequireSpaceAsync(BuildStep step, FileSystemUsage before, CancellationToken stop)
+    private async Task<FileSystemUsage> RequireSpaceAsync(
+        BuildStep step, FileSystemUsage before, FileSystemUsage disk, CancellationToken stop)
     {
-        var disk = FileSystemUsage.Read(step.UpperDir);
         var bytes = Math.Clamp(before.AvailableBytes - disk.AvailableBytes, 0, DiskFloor.Bytes(disk));
         var inodes = Math.Clamp(before.AvailableInodes - disk.AvailableInodes, 0, Math.Max(0, DiskFloor.Inodes(disk)));
         if (DiskFloor.Fits(disk, bytes, inodes))
