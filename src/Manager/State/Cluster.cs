@@ -24,6 +24,7 @@ internal sealed class Cluster : ICluster, IStateMachine
     private readonly ApplyStep? step;
     private readonly TaskAdmission admission;
     private readonly RightsAdmission rights;
+    private readonly ForeignDataAdmission foreignData;
     private readonly PartWriter partWriter;
     private readonly ConcurrentDictionary<ulong, Waiter> waiting = new();
     private readonly ChangeBroadcast broadcast = new();
@@ -47,6 +48,7 @@ internal sealed class Cluster : ICluster, IStateMachine
         (this.process, this.log, this.step) = (process, log, step);
         admission = new(() => current);
         rights = new(() => current, WriteAsync, log);
+        foreignData = new(FreshAsync);
         partWriter = new(() => current, (part, stop) => WriteAsync(part, null, stop));
     }
 
@@ -142,6 +144,11 @@ internal sealed class Cluster : ICluster, IStateMachine
     }
 
     private Task<Outcome> AdmitAsync(Command command, ReadOnlyMemory<byte>? json, CancellationToken stop) =>
+        ForeignDataPlan.Concerns(command)
+            ? foreignData.WriteAsync(command, () => CheckRightsAndWriteAsync(command, json, stop), stop)
+            : CheckRightsAndWriteAsync(command, json, stop);
+
+    private Task<Outcome> CheckRightsAndWriteAsync(Command command, ReadOnlyMemory<byte>? json, CancellationToken stop) =>
         command is not LeaderCommand && current.Users.Count > 0
             ? rights.WriteAsync(command, json, stop)
             : WriteAsync(command, json, stop);

@@ -22,7 +22,7 @@ namespace Orchestrator.Manager.Deploys.Api;
 /// <summary>A client's change of services, with its plan. Every route that changes a service goes through this.</summary>
 /// <remarks>
 /// The plan is made for this manager's newest state. Another entry may come before the change, so the plan only informs and asks: Apply
-/// keeps a volume from a second writer, and the leader checks the user's rights.
+/// keeps a volume from a second writer, and the leader checks the user's rights and other stacks' data.
 /// </remarks>
 internal sealed class PlannedRequest
 {

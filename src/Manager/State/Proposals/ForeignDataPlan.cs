@@ -1,11 +1,11 @@
 using Orchestrator.Manager.Deploys.State;
-using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.ProjectFiles;
 using Orchestrator.Shared.Scheduling;
 using Orchestrator.Shared.Volumes;
 
-namespace Orchestrator.Manager.Deploys.Changes;
+namespace Orchestrator.Manager.State.Proposals;
 
 /// <summary>
 /// Refuses a change after which a stack writes another stack's data as its own, as when a file with a fixed <c>name</c> is deployed
@@ -13,6 +13,20 @@ namespace Orchestrator.Manager.Deploys.Changes;
 /// </summary>
 internal sealed class ForeignDataPlan(ClusterState before, ClusterState after)
 {
+    /// <summary>False for most commands: their services write no path of a node, and only volumes with their stack's name.</summary>
+    internal static bool Concerns(Command command) => command switch
+    {
+        DeployStack deploy => deploy.Spec.Services.Any(MayWriteForeignData),
+        CreateService create => MayWriteForeignData(create.Spec),
+        UpdateService update => update.Rollback || MayWriteForeignData(update.Spec),
+        _ => command is RestoreStack or RestoreService,
+    };
+
+    private static bool MayWriteForeignData(ServiceSpec spec) => StackNames.FromLabels(spec.Labels) is { } stack
+        && (NodePaths.Written(spec.TaskTemplate).Any() || ListWritten(spec).Any(mount => !IsNamedFor(stack, mount)));
+
+    private static bool IsNamedFor(string? stack, Mount mount) => mount.Source!.StartsWith($"{stack}_", StringComparison.Ordinal);
+
     /// <summary><c>--force</c> lifts none of these, because some pipelines always have that flag.</summary>
     internal IEnumerable<Problem> Check() => after.Services.ChangesSince(before.Services).Select(change => change.After).OfType<Service>()
         .Where(service => StackOf(service) is not null).SelectMany(service => CheckVolumes(service).Concat(CheckPaths(service)));
@@ -64,9 +78,10 @@ internal sealed class ForeignDataPlan(ClusterState before, ClusterState after)
     private static bool IsDeclared(Mount mount) => VolumeMounts.Labels(mount).ContainsKey(StackSpec.NamespaceLabel);
 
     /// <summary>A stopped service counts too, because it will start on that data.</summary>
-    private static IEnumerable<Mount> ListWritten(Service service) => service.PendingDelete
-        ? []
-        : VolumeMounts.All(service.Spec.TaskTemplate).Where(mount => mount is { ReadOnly: false, Source.Length: > 0 });
+    private static IEnumerable<Mount> ListWritten(Service service) => service.PendingDelete ? [] : ListWritten(service.Spec);
+
+    private static IEnumerable<Mount> ListWritten(ServiceSpec spec) =>
+        VolumeMounts.All(spec.TaskTemplate).Where(mount => mount is { ReadOnly: false, Source.Length: > 0 });
 
     /// <summary>Null also if the service's own stack wrote the volume before the change.</summary>
     private Service? FindForeignWriter(Service service, Mount mount)
@@ -84,8 +99,7 @@ internal sealed class ForeignDataPlan(ClusterState before, ClusterState after)
             return null;
 
         // A guest of this stack's volume may have been deployed first.
-        var hasOwnName = mount.Source!.StartsWith($"{stack}_", StringComparison.Ordinal);
-        return writers.Find(other => !hasOwnName || ListMounts(other).Any(IsDeclared));
+        return writers.Find(other => !IsNamedFor(stack, mount) || ListMounts(other).Any(IsDeclared));
 
         IEnumerable<Mount> ListMounts(Service user) => ListWritten(user).Where(own => VolumeMounts.Key(user.Id.Value, own) == key);
     }
