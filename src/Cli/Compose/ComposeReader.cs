@@ -162,17 +162,12 @@ internal static class ComposeReader
             var value = OfShellOrCluster(name);
             if (value is null && written is not null && !isInNamedFile)
                 inputs.UsedFromDotEnv(name);
-            value ??= written;
-            if (value is null)
-                problems.Usage.Lacking.Add(name);
-            else
-                problems.Usage.Values[name] = value;
-            return value;
+            return problems.Usage.Record(name, value ?? written);
         }
 
         // A value that the file builds from its own default must get the stored variable that replaces that default.
-        string? InEnvFile(string name, string? earlier) =>
-            inputs.Stored(name) is null ? earlier ?? OfShell(name) ?? fromFile.GetValueOrDefault(name) : OfShellOrCluster(name);
+        string? InEnvFile(string name, string? earlier) => problems.Usage.Record(
+            name, inputs.Stored(name) is null ? earlier ?? OfShell(name) ?? fromFile.GetValueOrDefault(name) : OfShellOrCluster(name));
 
         // A variable that is left over in a shell must not replace a production value without a word.
         string? OfShellOrCluster(string name)

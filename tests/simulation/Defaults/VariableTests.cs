@@ -22,6 +22,39 @@ public sealed class VariableTests : CheckoutScene
         Assert.DoesNotContain("MODE=strict", EnvironmentOf("web"));
     }
 
+    [Theory]
+    [InlineData("cache/.env")]
+    [InlineData(".env")]
+    public async Task An_included_files_variable_is_hidden_and_missed_but_may_move_to_another_source(string next)
+    {
+        Write("compose.yml", "include: [cache/compose.yml]");
+        Write("cache/compose.yml", "services: {cache: {image: localhost:1/app, command: [idle, '${PW:-dev}']}}");
+        Write("cache/.env", "PW=correct-horse");
+        Assert.DoesNotContain("correct-horse", (await DeployAsync("--dry-run")).Output, StringComparison.Ordinal);
+        await DeployAsync();
+        await DeployAsync();
+        Assert.Contains(Cluster.Leader.State.StackHistories["app"].Inputs!.LocalFields!, field => field.Spans is [{ Name: "PW" }]);
+        Delete("cache/.env");
+
+        Assert.Equal("VariableUnset", await ListCodesAsync());
+        Write(next, "PW=correct-horse");
+        await DeployAsync();
+    }
+
+    [Theory]
+    [InlineData("URL", 1)]
+    [InlineData("OTHER", 0)]
+    public async Task A_variable_that_only_the_env_file_reads_is_missed_if_a_service_depends_on_it(string used, int code)
+    {
+        Write("compose.yml", $"services: {{web: {{{Idle}, environment: [{used}]}}}}");
+        Write(".env", "URL=postgres://${DB_HOST:-localhost}/app\nOTHER=1");
+        Variables["DB_HOST"] = "db.example";
+        await DeployAsync();
+        Variables.Clear();
+
+        Assert.Equal(code, (await TryAsync()).ExitCode);
+    }
+
     [Fact]
     public async Task An_unset_secret_is_asked_about_once_for_all_users()
     {

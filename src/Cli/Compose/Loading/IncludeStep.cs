@@ -100,7 +100,7 @@ internal sealed class IncludeStep(StackLoader files, ComposeInputs inputs, Probl
         {
             if (own.TryGetValue(name, out var value) && one.EnvFiles is null)
                 inputs.UsedFromDotEnv(name);
-            return value;
+            return problems.Usage.Record(name, value);
         }
     }
 

@@ -20,8 +20,8 @@ internal sealed class VariableQuestionPlan(ComposeFile file, ComposeInputs input
     /// <summary>See <see cref="StackInputs.Supplied"/>. Compose's own variables choose what is read, and are no settings.</summary>
     internal List<string> ListSupplied() =>
     [
-        .. file.Usage.Values.Where(pair => pair.Value.Length > 0 && !pair.Key.StartsWith("COMPOSE_", StringComparison.Ordinal))
-            .Select(pair => pair.Key),
+        .. file.Usage.Values.Where(one => one.Value.Length > 0 && !one.Name.StartsWith("COMPOSE_", StringComparison.Ordinal))
+            .Select(one => one.Name).Distinct(StringComparer.Ordinal),
         .. file.Usage.OptionalFiles.Where(pair => pair.Value).Select(pair => pair.Key),
     ];
 
@@ -31,7 +31,8 @@ internal sealed class VariableQuestionPlan(ComposeFile file, ComposeInputs input
     {
         // The user has removed these from the cluster since the last deploy.
         var removed = recorded.Pending.Except(EnvironmentList.ByName(stored.Env).Keys, StringComparer.Ordinal);
-        var lost = file.Usage.Lacking.Intersect(recorded.Supplied ?? []).Except(removed).ToHashSet(StringComparer.Ordinal);
+        var lacking = file.Usage.Lacking.Except(file.Usage.Values.Select(one => one.Name), StringComparer.Ordinal);
+        var lost = lacking.Intersect(recorded.Supplied ?? []).Except(removed).ToHashSet(StringComparer.Ordinal);
         foreach (var name in file.Usage.Unset.Where(SecretNames.IsSecret).Union(lost).Order(StringComparer.Ordinal))
         {
             var finding = lost.Contains(name)

@@ -3,10 +3,10 @@ namespace Orchestrator.Cli.Compose.Syntax;
 /// <summary>What one reading of a stack's files has taken from this machine, and what it has looked for in vain.</summary>
 internal sealed class InputUsage
 {
-    /// <summary>The variables that the files have read, with their values from any source.</summary>
-    internal SortedDictionary<string, string> Values { get; } = new(StringComparer.Ordinal);
+    /// <summary>The variables that the files have read, with their values from any source. Included files may have one each.</summary>
+    internal HashSet<(string Name, string Value)> Values { get; } = [];
 
-    /// <summary>The variables that the files have asked for and that are not set, with or without a default.</summary>
+    /// <summary>The variables that the files have asked for and that were not set there, with or without a default.</summary>
     internal SortedSet<string> Lacking { get; } = new(StringComparer.Ordinal);
 
     /// <summary>The variables that the files need, and that have neither a value nor a default.</summary>
@@ -23,4 +23,14 @@ internal sealed class InputUsage
 
     /// <summary>The variables from which secrets take their data.</summary>
     internal SortedSet<string> OfSecrets { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>Records the result of a look-up, and returns it.</summary>
+    internal string? Record(string name, string? value)
+    {
+        if (value is null)
+            Lacking.Add(name);
+        else
+            Values.Add((name, value));
+        return value;
+    }
 }
