@@ -22,6 +22,7 @@ public sealed class AdviceTests
         [nameof(TooManyProblems)] = "it is an alert, and is never listed",
         [nameof(SharedFolderLacksProgram)] = "its command installs a package over ssh",
         [nameof(FilesNotRolledBack)] = "its change is refused without consent, and a loss with consent is never listed",
+        [nameof(BackupIncomplete)] = "its change is refused without consent, and a loss with consent is never listed",
         [nameof(TasksRegrouped)] = "its change is refused without consent, and a loss with consent is never listed",
     };
 

@@ -136,6 +136,29 @@ public sealed class StackFileTests : CheckoutScene
     }
 
     [Theory]
+    [InlineData("source=app_up,target=/up", true, 1)]
+    [InlineData("type=bind,source=/srv,target=/up", true, 1)]
+    [InlineData("source=app_up,target=/up --accept BackupIncomplete", true, 0)]
+    [InlineData("source=app_up,target=/up,readonly", true, 0)]
+    [InlineData("source=app_data,target=/up", true, 0)]
+    [InlineData("type=tmpfs,target=/up", true, 0)]
+    [InlineData("source=app_up,target=/up", false, 0)]
+    public async Task An_update_adds_no_data_that_the_backup_of_the_whole_stack_leaves_out(string mount, bool isOfStack, int code)
+    {
+        Variables["BACKUP_KEY"] = "correct-horse";
+        var volumes = isOfStack
+            ? $"volumes: {{data: }}\n{Backup}"
+            : "volumes: {data: {x-orch: {backup: {to: /backups, password: key}}}}\nsecrets: {key: {environment: BACKUP_KEY}}";
+        Write("compose.yml", $"services: {{web: {{{Idle}, volumes: ['data:/data'], deploy: {{replicas: 0}}}}}}\n{volumes}");
+        await DeployAsync();
+
+        var result = await RunAsync($"service update --detach --mount-add {mount} app_web");
+
+        Assert.True(result.ExitCode == code, result.Error);
+        Assert.Equal(code == 1, result.Error.Contains("--accept BackupIncomplete", StringComparison.Ordinal));
+    }
+
+    [Theory]
     [InlineData("replicas: 2", "", 1)]
     [InlineData("replicas: 2", "x-orch: {data: local}", 0)]
     [InlineData("replicas: 2", "name: 'media-{{.Task.Slot}}'", 0)]

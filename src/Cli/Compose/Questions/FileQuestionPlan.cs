@@ -1,6 +1,7 @@
 using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Changes;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Cli.Compose.Questions;
 
@@ -27,6 +28,7 @@ internal static class FileQuestionPlan
             Inputs = file.Inputs with
             {
                 HasAnswers = true, Answers = recorded.Answers, Dialect = file.Dialect?.Value.Name,
+                BacksUpAll = file.VolumeDefaults.ContainsKey(VolumeLabels.BackupTo) ? true : null,
                 Supplied = variables.ListSupplied(), Services = [.. own, .. lost], LocalFields = LocalFieldFinder.Find(spec, local),
             },
         };

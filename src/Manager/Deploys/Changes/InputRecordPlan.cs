@@ -104,7 +104,7 @@ internal static partial class InputRecordPlan
         if (stated is not { HasAnswers: true, Answers: var answers })
             return record;
         record = record with { Answers = Limit(answers?.Keys)?.ToDictionary(key => key, key => answers![key], StringComparer.Ordinal) };
-        record = record with { Dialect = Dialect.Find(stated.Dialect)?.Name };
+        record = record with { Dialect = Dialect.Find(stated.Dialect)?.Name, BacksUpAll = stated.BacksUpAll };
         return stated.Files.Count == 0 ? record : record with { Supplied = Limit(stated.Supplied), Services = Limit(stated.Services) };
 
         static List<string>? Limit(IEnumerable<string>? names) =>

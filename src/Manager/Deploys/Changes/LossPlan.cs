@@ -22,7 +22,7 @@ internal sealed class LossPlan(ClusterState before, ClusterState after, Command 
         .. IsRemoval ? [] : volumes.List(), .. RouteLossPlan.List(before, after), .. ListReplicas(),
         .. command is DeployStack or RestoreStack ? RouteLossPlan.ListHosts(before, after) : [],
         .. command is RestoreStack ? new DowngradePlan(before, after).ListLosses() : [],
-        .. command is DeployStack deploy ? RegroupingPlan.List(before, after, deploy.Name) : [],
+        .. command is DeployStack deploy ? RegroupingPlan.List(before, after, deploy.Name) : new BackupGapPlan(before, after).List(),
         .. command is DeployStack { Spec.IsProtected: not true, Name: var stack } && IsProtected(before, stack)
             ? [ProblemTypes.StackUnprotected.On(new(ProblemSubject.StackKind, stack, stack, stack))]
             : Array.Empty<ClusterProblem>(),

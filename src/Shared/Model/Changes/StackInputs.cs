@@ -34,10 +34,13 @@ public sealed record StackInputs
     /// <summary>The dialect of the last deploy. It counts when another client has removed that label from the services.</summary>
     public string? Dialect { get; init; }
 
+    /// <summary>True: the last deploy had a backup in <c>x-orch.volumes</c>, which covers all of the stack's data.</summary>
+    public bool? BacksUpAll { get; init; }
+
     /// <summary>By <see cref="Question.Key"/>.</summary>
     public IReadOnlyDictionary<string, bool>? Answers { get; init; }
 
-    /// <summary>Never in the record. In a response: every manager keeps the five members above. In a request: it states them.</summary>
+    /// <summary>Never in the record. In a response: every manager keeps the six members above. In a request: it states them.</summary>
     public bool? HasAnswers { get; init; }
 
     /// <summary>Only in the record: the digests of the stored values at the last deploy of the project's files, by name.</summary>

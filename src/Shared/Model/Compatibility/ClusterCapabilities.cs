@@ -19,8 +19,8 @@ public static class ClusterCapabilities
     {
         StoredProperties =
         [
-            "Inputs.Answers", "Inputs.Dialect", "Inputs.HasAnswers", "Inputs.LocalFields", "Inputs.Services", "Inputs.Supplied",
-            "Spec.Removed", "StoredDeploy.StatesPause",
+            "Inputs.Answers", "Inputs.BacksUpAll", "Inputs.Dialect", "Inputs.HasAnswers", "Inputs.LocalFields", "Inputs.Services",
+            "Inputs.Supplied", "Spec.Removed", "StoredDeploy.StatesPause",
         ],
     });
 

@@ -223,6 +223,9 @@ public static partial class ProblemTypes
         Title + " [all?gets no more backups][schedule?gets no more scheduled backups][keep?keeps fewer snapshots of its backups]",
         DeployAllFiles);
 
+    public static ProblemType BackupIncomplete { get; } = Loss(
+        "has given service {name} data without a backup", "service {name} writes {sources}, which the backup of its stack leaves out");
+
     public static ProblemType StandbysRemoved { get; } = Loss(
         "has removed standby copies of " + Title,
         Title + " has {copies} standby copies instead of {former}[until?; it keeps the others until {until}]", DeployAllFiles);
