@@ -13,7 +13,7 @@ namespace Orchestrator.Manager.State.Proposals;
 /// </summary>
 internal sealed class ForeignDataPlan(ClusterState before, ClusterState after)
 {
-    /// <summary>False for most commands: their services write no path of a node, and only volumes with their stack's name.</summary>
+    /// <summary>False for most commands: their services write no path or device, and only volumes with their stack's name.</summary>
     internal static bool Concerns(Command command) => command switch
     {
         DeployStack deploy => deploy.Spec.Services.Any(MayWriteForeignData),
@@ -23,13 +23,13 @@ internal sealed class ForeignDataPlan(ClusterState before, ClusterState after)
     };
 
     private static bool MayWriteForeignData(ServiceSpec spec) => StackNames.FromLabels(spec.Labels) is { } stack
-        && (NodePaths.Written(spec.TaskTemplate).Any() || ListWritten(spec).Any(mount => !IsNamedFor(stack, mount)));
+        && (ListOwnPlaces(spec).Any() || ListWritten(spec).Any(mount => !IsNamedFor(stack, mount)));
 
     private static bool IsNamedFor(string? stack, Mount mount) => mount.Source!.StartsWith($"{stack}_", StringComparison.Ordinal);
 
     /// <summary><c>--force</c> lifts none of these, because some pipelines always have that flag.</summary>
     internal IEnumerable<Problem> Check() => after.Services.ChangesSince(before.Services).Select(change => change.After).OfType<Service>()
-        .Where(service => StackOf(service) is not null).SelectMany(service => CheckVolumes(service).Concat(CheckPaths(service)));
+        .Where(service => StackOf(service) is not null).SelectMany(service => CheckVolumes(service).Concat(CheckPlaces(service)));
 
     private IEnumerable<Problem> CheckVolumes(Service service) =>
         from mount in ListWritten(service).Where(IsDeclared)
@@ -44,14 +44,14 @@ internal sealed class ForeignDataPlan(ClusterState before, ClusterState after)
         };
 
     /// <summary>Different programs share a node's folder on purpose, as those for media do. Two copies of one service seldom do.</summary>
-    private IEnumerable<Problem> CheckPaths(Service service) =>
-        from path in ListOwnPaths(service).Except(ListOwnPaths(before.Services.GetValueOrDefault(service.Id)), StringComparer.Ordinal)
+    private IEnumerable<Problem> CheckPlaces(Service service) =>
+        from place in ListOwnPlaces(service).Except(ListOwnPlaces(before.Services.GetValueOrDefault(service.Id)))
         from twin in before.Services.Values
-        where StackOf(twin) != StackOf(service) && KeyOf(twin) == KeyOf(service) && ListOwnPaths(twin).Contains(path)
-        where MayShareNode(service, twin)
+        where StackOf(twin) != StackOf(service) && KeyOf(twin) == KeyOf(service) && ListOwnPlaces(twin).Contains(place)
+        where place.Server is not null || MayShareNode(service, twin)
         select new Problem(
             $"services.{service.Spec.Name}",
-            $"the path {path} has the data of {twin.Spec.Name}, which is in another stack. Give this stack another path. If both may "
+            $"the path {place.Path} has the data of {twin.Spec.Name}, which is in another stack. Give this stack another path. If both may "
                 + "write it, give the mount \"x-orch: {shared: true}\"")
         {
             Member = "TaskTemplate.ContainerSpec.Mounts",
@@ -59,18 +59,40 @@ internal sealed class ForeignDataPlan(ClusterState before, ClusterState after)
 
     private static string KeyOf(Service service) => service.Spec.Name.Replace($"{StackOf(service)}_", "", StringComparison.Ordinal);
 
-    /// <summary>The paths of a node that the service writes, and that its file neither shares nor calls local.</summary>
-    private static IEnumerable<string> ListOwnPaths(Service? service) =>
-        service is { PendingDelete: false, Spec: var spec } && PlacementGroup.FindPinned(spec.TaskTemplate) is { HasSharedPaths: false }
+    private static IEnumerable<Place> ListOwnPlaces(Service? service) =>
+        service is { PendingDelete: false } ? ListOwnPlaces(service.Spec) : [];
+
+    /// <summary>The paths and the volumes' devices that the service writes, and that its file neither shares nor calls local.</summary>
+    private static IEnumerable<Place> ListOwnPlaces(ServiceSpec spec)
+    {
+        var paths = PlacementGroup.FindPinned(spec.TaskTemplate) is { HasSharedPaths: false }
             ? NodePaths.Written(spec.TaskTemplate).Except(NodePaths.ListLocal(spec.Labels), StringComparer.Ordinal)
             : [];
+        var devices = ListWritten(spec)
+            .Where(mount => !PathMounts.IsShared(mount) && VolumeMounts.Labels(mount).GetValueOrDefault(VolumeLabels.Data) != "local");
+        return paths.Select(path => new Place(path, null)).Concat(devices.Select(FindDevice).OfType<Place>());
+    }
+
+    /// <summary>Null unless the volume mounts storage that exists apart from its name.</summary>
+    private static Place? FindDevice(Mount mount)
+    {
+        var options = mount.VolumeOptions?.DriverConfig?.Options;
+        if (options?.GetValueOrDefault("device") is not { } device || !device.Contains('/', StringComparison.Ordinal))
+            return null;
+        var address = options.GetValueOrDefault("o")?.Split(',').FirstOrDefault(flag => flag.StartsWith("addr=", StringComparison.Ordinal));
+        var isOfNode = device is ['/', not '/', ..];
+        return isOfNode && NodePaths.IsOfSystem(device) ? null : new(device.TrimEnd('/'), isOfNode ? null : address ?? "");
+    }
 
     /// <summary>The same path on another node is other data.</summary>
     private bool MayShareNode(Service service, Service twin)
     {
-        var holder = before.Volumes.GetValueOrDefault(PlacementGroup.FindPinned(twin.Spec.TaskTemplate)!.Name)?.Primary;
-        return holder is not { } id || !before.Nodes.TryGetValue(id, out var node)
-            || PlacementConstraint.AllHold(service.Spec.TaskTemplate.Placement, node);
+        var holder = before.Volumes.GetValueOrDefault(PlacementGroup.FindPinned(twin.Spec.TaskTemplate)?.Name ?? "")?.Primary;
+        return holder is { } id && before.Nodes.TryGetValue(id, out var pinned)
+            ? MayRun(service, pinned)
+            : before.Nodes.Values.Any(node => MayRun(service, node) && MayRun(twin, node));
+
+        static bool MayRun(Service one, Node node) => PlacementConstraint.AllHold(one.Spec.TaskTemplate.Placement, node);
     }
 
     private static string? StackOf(Service service) => StackNames.FromLabels(service.Spec.Labels);
@@ -103,4 +125,7 @@ internal sealed class ForeignDataPlan(ClusterState before, ClusterState after)
 
         IEnumerable<Mount> ListMounts(Service user) => ListWritten(user).Where(own => VolumeMounts.Key(user.Id.Value, own) == key);
     }
+
+    /// <param name="Server">Null: the path is a node's.</param>
+    private sealed record Place(string Path, string? Server);
 }

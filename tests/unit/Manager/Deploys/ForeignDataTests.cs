@@ -8,6 +8,10 @@ public sealed class ForeignDataTests
 {
     private const string Fixed = "name: pgdata", Nfs = "name: pgdata, driver_opts: {type: nfs, device: ':/db', o: addr=nas}";
 
+    private const string Bound = "driver_opts: {type: none, o: bind, device: /srv/db}";
+    private const string Export = "driver_opts: {type: nfs, device: ':/db', o: addr=nas}";
+    private const string Memory = "driver_opts: {type: tmpfs, device: tmpfs}";
+
     private readonly FileScene scene = new();
 
     [Theory]
@@ -16,6 +20,12 @@ public sealed class ForeignDataTests
     [InlineData("", "name: shop_data", "", 409)]
     [InlineData("name: staging_data", "", "", 409)]
     [InlineData(Fixed + ", external: true", Fixed, "", 409)]
+    [InlineData(Bound, Bound, "", 409)]
+    [InlineData(Export, Export, "", 409)]
+    [InlineData(Export, Export, ":ro", 200)]
+    [InlineData(Export, "driver_opts: {type: nfs, device: ':/db', o: addr=other}", "", 200)]
+    [InlineData(Bound, "driver_opts: {type: none, o: bind, device: /srv/staging}", "", 200)]
+    [InlineData(Memory, Memory, "", 200)]
     [InlineData("", "", "", 200)]
     [InlineData(Fixed, Fixed + ", external: true", "", 200)]
     [InlineData(Fixed, Fixed, ":ro", 200)]
