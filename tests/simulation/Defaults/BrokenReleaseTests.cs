@@ -25,6 +25,21 @@ public sealed class BrokenReleaseTests : CheckoutScene
         Assert.False(Cluster.Leader.State.Deploys["app"].Status.HasSucceeded);
     }
 
+    [Theory]
+    [InlineData("", "idle")]
+    [InlineData(":ro", "false")]
+    public async Task A_failed_update_goes_back_if_the_old_task_has_got_its_files(string mode, string program)
+    {
+        var keys = $"{Port}, volumes: ['./conf:/app/conf{mode}'], deploy: {{replicas: 2, update_config: {{delay: 20s}}}}";
+        Write("conf/site", "good");
+        await ReleaseAsync("idle", keys);
+        Write("conf/site", "broken");
+        await ReleaseAsync("false", keys);
+
+        Assert.Equal(program, Find("web")!.Spec.TaskTemplate.ContainerSpec!.Args[^1]);
+        Assert.Equal("good", Cluster.Hosts[0].Containers.Values.First(container => container.IsRunning).Read("conf/site"));
+    }
+
     [Fact]
     public async Task A_service_with_data_does_not_go_back()
     {

@@ -71,6 +71,12 @@ internal sealed class SimulatedContainer(ServiceTask task, ContainerCreateReques
     private int ReadNumber(string prefix) => request.Env.Where(variable => variable.StartsWith(prefix, StringComparison.Ordinal))
         .Select(variable => int.Parse(variable[prefix.Length..], CultureInfo.InvariantCulture)).FirstOrDefault();
 
+    internal string Read(string path)
+    {
+        var (target, _, source) = FindMount(path);
+        return File.ReadAllText(PathOf(source) + path[target.Length..]);
+    }
+
     internal void Write(string path, string content)
     {
         var (target, _, source) = FindMount(path);

@@ -40,7 +40,10 @@ internal static class SafeUpdateRules
             shown is not null && StartsFirst(state, service, stated) ? shown with { Order = "start-first" } : shown;
     }
 
-    /// <summary>For an update that has failed: nothing serves any more, and the previous version did until the update stopped it.</summary>
+    /// <summary>
+    /// For an update that has failed: nothing serves any more, and the previous version did until the update stopped it. Or the update has
+    /// put its files into a folder of the old tasks, so that none of them could start again.
+    /// </summary>
     /// <param name="isMonitored">Whether a task is of the update, and may still fail like its sibling.</param>
     internal static bool RollsBack(ClusterState state, Service service, Func<ServiceTask, bool> isMonitored)
     {
@@ -48,13 +51,16 @@ internal static class SafeUpdateRules
         var isStated = service.Spec.UpdateConfig?.FailureAction is { Length: > 0 } || stack?.StatedAction is not null;
         if (isStated || !IsOfStackFile(service) || service.Migration is not null)
             return false;
-        if (ListTemplates(service).Any(template => HasData(state, template)) || SharesChangedFiles(state, service))
+        var changed = ListChangedFolders(service);
+        if (ListTemplates(service).Any(template => HasData(state, template)) || IsMountedByOthers(state, service, changed))
             return false;
         var tasks = state.Tasks.OfService(service.Id).ToList();
-        return tasks.Exists(WasStopped) && !tasks.Exists(task => task.IsServing && !isMonitored(task));
+        var hasSpoiledOldTasks = changed.Count > 0 && tasks.Exists(task => task.IsServing && IsOld(task));
+        return hasSpoiledOldTasks || (tasks.Exists(WasStopped) && !tasks.Exists(task => task.IsServing && !isMonitored(task)));
 
-        bool WasStopped(ServiceTask task) => task is { RunningSince: not null, Status.State: TaskState.Shutdown }
-            && ReferenceEquals(task.Spec, service.PreviousSpec?.TaskTemplate);
+        bool IsOld(ServiceTask task) => ReferenceEquals(task.Spec, service.PreviousSpec?.TaskTemplate);
+
+        bool WasStopped(ServiceTask task) => task is { RunningSince: not null, Status.State: TaskState.Shutdown } && IsOld(task);
     }
 
     private static bool IsOfStackFile(Service service) => service.Spec.Labels.ContainsKey(Dialect.Label);
@@ -62,16 +68,19 @@ internal static class SafeUpdateRules
     private static IEnumerable<TaskSpec> ListTemplates(Service service) =>
         service.PreviousSpec is { } previous ? [service.Spec.TaskTemplate, previous.TaskTemplate] : [service.Spec.TaskTemplate];
 
-    /// <summary>Its rollback would put the former files into a folder from which another service runs the new release.</summary>
-    private static bool SharesChangedFiles(ClusterState state, Service service)
+    /// <summary>The volumes in which the update replaces the project's files.</summary>
+    private static HashSet<string?> ListChangedFolders(Service service)
     {
         var present = VolumeMounts.All(service.Spec.TaskTemplate).Select(mount => (mount.Source, Files: PathMounts.ImageOf(mount)));
-        var changed = VolumeMounts.All(service.PreviousSpec?.TaskTemplate ?? new())
+        return VolumeMounts.All(service.PreviousSpec?.TaskTemplate ?? new())
             .Select(mount => (mount.Source, Files: PathMounts.ImageOf(mount))).Except(present)
             .Where(folder => folder.Files is not null).Select(folder => folder.Source).ToHashSet(StringComparer.Ordinal);
-        return changed.Count > 0 && state.ServiceIndex.InStack(StackNames.FromLabels(service.Spec.Labels) ?? "")
-            .Any(other => other.Id != service.Id && VolumeMounts.All(other.Spec.TaskTemplate).Any(mount => changed.Contains(mount.Source)));
     }
+
+    /// <summary>A rollback would put the former files into a folder from which another service runs the new release.</summary>
+    private static bool IsMountedByOthers(ClusterState state, Service service, HashSet<string?> folders) =>
+        folders.Count > 0 && state.ServiceIndex.InStack(StackNames.FromLabels(service.Spec.Labels) ?? "")
+            .Any(other => other.Id != service.Id && VolumeMounts.All(other.Spec.TaskTemplate).Any(mount => folders.Contains(mount.Source)));
 
     /// <summary>A volume that no task has written is no data.</summary>
     private static bool HasData(ClusterState state, TaskSpec template) => (template.ContainerSpec?.Mounts ?? []).Any(mount =>
