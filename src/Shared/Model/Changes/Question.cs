@@ -27,7 +27,9 @@ public sealed record Question(string Code, string Key, string Text)
     /// <param name="loss">With its rendered message.</param>
     public static Question For(ClusterProblem loss)
     {
-        var advice = loss.Type == ProblemTypes.FileDropped ? "to keep them, name that file and the others with -c" : loss.Argument(Alternative);
+        var advice = loss.Type == ProblemTypes.FileDropped
+            ? "to keep them, name that file and the others with -c, or for a watched branch in COMPOSE_FILE of a committed .env"
+            : loss.Argument(Alternative);
         var isGrave = ProblemTypes.NeedsConsent(loss.Type) || advice is not null;
         return new(loss.Code, loss.Key, $"after this change {loss.Message}{(advice is null ? "" : $"; {advice}")}")
         {
