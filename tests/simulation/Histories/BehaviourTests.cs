@@ -29,10 +29,16 @@ public sealed class BehaviourTests
     [Trait("Seeded", "true")]
     [InlineData("compose")]
     [InlineData("swarm")]
-    public async Task A_history_gives_the_behaviour_of_a_first_deploy_of_its_last_file(string dialect)
+    public Task A_history_gives_the_behaviour_of_a_first_deploy_of_its_last_file(string dialect) =>
+        CheckAsync(dialect, HistorySearch.ChooseSeeds([.. Seeds.Take(20)]));
+
+    [Fact]
+    public Task A_script_that_returns_to_an_earlier_version_is_not_retried() => CheckAsync("compose", [90013]);
+
+    private static async Task CheckAsync(string dialect, IEnumerable<ulong> seeds)
     {
         var options = new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount };
-        await Parallel.ForEachAsync(HistorySearch.ChooseSeeds([.. Seeds.Take(20)]), options, async (seed, _) =>
+        await Parallel.ForEachAsync(seeds, options, async (seed, _) =>
         {
             var random = new SeededRandom(seed);
             var sign = dialect == "swarm" ? ", deploy: {update_config: {delay: 0s}}" : "";

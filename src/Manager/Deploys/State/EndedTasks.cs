@@ -1,4 +1,5 @@
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Replay;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
@@ -9,14 +10,14 @@ namespace Orchestrator.Manager.Deploys.State;
 internal sealed class EndedTasks(ClusterState state, Service service)
 {
     /// <summary>A slot has ended with success.</summary>
-    internal bool HasCompleted => ListSlots().Any(IsCompleted);
+    internal bool HasCompleted => ListSlots(ApplyRules.InForce(state)).Any(IsCompleted);
 
     /// <summary>A second run of a seed may delete data, so a completed slot runs again only if its file asks for that.</summary>
     /// <param name="rules">Those of the deploy's entry.</param>
     internal List<ServiceTask> ListStartedAgain(int rules)
     {
         var reruns = service.Spec.Orch is { RunsAtEveryDeploy: true } || CompletedReruns.Include(rules, service.Spec);
-        return [.. ListSlots().Where(slot => reruns || !IsCompleted(slot)).SelectMany(slot => slot)];
+        return [.. ListSlots(rules).Where(slot => reruns || !IsCompleted(slot)).SelectMany(slot => slot)];
     }
 
     /// <summary>A server that has exited with 0 has only stopped.</summary>
@@ -26,7 +27,7 @@ internal sealed class EndedTasks(ClusterState state, Service service)
         return !isServer && slot[^1].Status.State == TaskState.Complete;
     }
 
-    private IEnumerable<IReadOnlyList<ServiceTask>> ListSlots()
+    private IEnumerable<IReadOnlyList<ServiceTask>> ListSlots(int rules)
     {
         var isStartedByDeploys = RestartRule.HasComposeLifecycle(service) || service.Spec.Orch is { RunsAtEveryDeploy: true };
         if (!isStartedByDeploys || Migrations.Includes(state, service))
@@ -34,7 +35,8 @@ internal sealed class EndedTasks(ClusterState state, Service service)
         return from id in state.Tasks.IndexFor(service.Id).Slots.Keys
                let slot = (IReadOnlyList<ServiceTask>)state.Tasks.InSlot(service.Id, id)
                where slot.All(task => task is { IsGone: true, DesiredState: TaskState.Shutdown })
-               where ReferenceEquals(slot[^1].Spec, service.Spec.TaskTemplate) && !RestartRule.WantsAnother(service, slot[^1], slot)
+               where ReferenceEquals(slot[^1].Spec, service.Spec.TaskTemplate)
+               where !RestartRule.WantsAnother(service, slot[^1], slot, GivenUpScripts.Include(rules, service, slot))
                select slot;
     }
 }

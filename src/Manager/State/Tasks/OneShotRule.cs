@@ -37,20 +37,22 @@ internal static class OneShotRule
     }
 
     /// <summary>Reads the decision of <see cref="GivesUp"/> from the slot, so that later changes of the peers do not alter it.</summary>
+    /// <remarks>Apply depends on the result, so a change here needs a capability.</remarks>
     internal static bool IsGivenUp(Service service, ServiceTask task, IReadOnlyList<ServiceTask> slot) =>
         !task.IsLive && IsCandidate(service, task, slot);
 
+    /// <summary>Only the tasks since the last change count as runs of this version, also if the service has had it before.</summary>
     private static bool IsCandidate(Service service, ServiceTask task, IReadOnlyList<ServiceTask> slot) =>
         task is { Status.State: TaskState.Failed, Slot: > 0 } && slot[^1].Id == task.Id && AppliesTo(service) && slot.All(IsShortRun)
-        && slot.Where(other => ReferenceEquals(other.Spec, task.Spec)).All(HasExited);
+        && slot.Reverse().TakeWhile(other => ReferenceEquals(other.Spec, task.Spec)).All(HasExited);
 
     internal static bool AppliesTo(Service service) => ComposeRules.Has(service.Spec.Labels, ComposeRules.OneShot)
         && !service.Spec.Mode.IsJob && Dialect.Of(service.Spec.Labels).HasComposeLifecycle && !Completion.DescribesServer(service.Spec);
 
     /// <summary>An earlier version that has listened or kept running shows a server too.</summary>
-    private static bool IsShortRun(ServiceTask task) => task.Status.Listens.Count == 0 && task.RunTime < MaxRunTime;
+    internal static bool IsShortRun(ServiceTask task) => task.Status.Listens.Count == 0 && task.RunTime < MaxRunTime;
 
-    private static bool HasExited(ServiceTask task) => task.Status is
+    internal static bool HasExited(ServiceTask task) => task.Status is
         { State: TaskState.Complete, IsRecycled: false }
         or { Cause: nameof(ProblemTypes.TaskExited), OomKills: 0, ContainerStatus.ExitCode: < FirstSignalCode or > LastSignalCode };
 

@@ -45,11 +45,15 @@ internal static class RestartRule
 
     /// <summary>Whether a task that has ended is followed by another one.</summary>
     /// <param name="slot">All tasks of the slot, oldest first.</param>
-    internal static bool WantsAnother(Service service, ServiceTask task, IReadOnlyList<ServiceTask> slot)
+    internal static bool WantsAnother(Service service, ServiceTask task, IReadOnlyList<ServiceTask> slot) =>
+        WantsAnother(service, task, slot, OneShotRule.IsGivenUp(service, task, slot));
+
+    /// <param name="isGivenUp">See <see cref="OneShotRule"/>.</param>
+    internal static bool WantsAnother(Service service, ServiceTask task, IReadOnlyList<ServiceTask> slot, bool isGivenUp)
     {
         if (task.Status.RangeTaken || ((WasInterrupted(task) || IsFirstShortage(task)) && HasComposeLifecycle(service)))
             return true;
-        if (OneShotRule.IsGivenUp(service, task, slot))
+        if (isGivenUp)
             return false;
         var policy = task.Spec.RestartPolicy ?? new();
         if (policy.Condition == RestartCondition.None || Completion.IsDone(task) || HasSingleAttempt(task))

@@ -127,6 +127,20 @@ public sealed class ComposeRestartTests
     }
 
     [Theory]
+    [InlineData(12, false)]
+    [InlineData(13, true)]
+    public void A_replayed_deploy_starts_a_failed_script_whose_former_version_was_stopped_if_its_release_did(int rules, bool starts)
+    {
+        Deploy(OneShot("import"));
+        var import = OneShot("import", "serve 2");
+        Deploy(import);
+        Fail("import");
+        lab.Pass(20);
+        var applied = CommandApplier.Run(lab.State, lab.State.Index + 1, Request(import) with { Rules = rules });
+        Assert.Equal(starts, !applied.State.Tasks.OfService(lab.Service("import").Id).Any());
+    }
+
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public void A_worker_that_crashes_after_its_deploy_is_restarted_only_by_the_next_one(bool hasDialect)
