@@ -91,7 +91,8 @@ internal static class VolumeClaims
     /// <summary>The slot has data of its own on another node, or its constraints keep it from the volume's other users.</summary>
     private static bool HasOtherNode(ClusterState state, ServiceTask task, SlotVolume mounted, OwnedVolume volume)
     {
-        if (!volume.SharedWith.Contains(task.ServiceId) && FindFormerNode(state, task, mounted) is { } former)
+        var mayHaveOwnData = !volume.IsMovableGroup && !volume.SharedWith.Contains(task.ServiceId);
+        if (mayHaveOwnData && FindFormerNode(state, task, mounted) is { } former)
             return former != volume.Primary;
         if (!state.Nodes.TryGetValue(volume.Primary, out var primary) || NodeFit.Allows(primary, task.Spec))
             return false;
