@@ -19,18 +19,13 @@ internal sealed class DowngradePlan(ClusterState before, ClusterState after)
 
     internal IEnumerable<string> ListNotices() => List().Select(Describe).OfType<string>();
 
-    /// <summary>For the rollback of one service. The command names that service, so it needs no consent either.</summary>
-    internal IEnumerable<string> ListWithData() => List().Where(found => found.HasData).Select(DescribeData);
-
-    private static string DescribeData(Downgrade found) => $"WARNING: service {found.Problem.Subject} gets an earlier image on "
-        + $"{found.Problem.Argument("data")}. If the newer image has upgraded those files, deploy it again, or restore a backup";
-
     /// <summary>A program may write only when it stops, so a volume without data is still named. A database can have a build too.</summary>
     private static string? Describe(Downgrade found) => found switch
     {
         { HasData: false, IsApplication: false } => $"WARNING: service {found.Problem.Subject} gets an earlier image; "
             + $"it has written nothing in {found.Problem.Argument("data")} so far",
-        { HasData: true, IsApplication: true } => DescribeData(found),
+        { HasData: true, IsApplication: true } => $"WARNING: service {found.Problem.Subject} gets an earlier image on "
+            + $"{found.Problem.Argument("data")}. If the newer image has upgraded those files, deploy it again, or restore a backup",
         _ => null,
     };
 

@@ -15,13 +15,15 @@ internal sealed class LossPlan(ClusterState before, ClusterState after, Command 
     /// <summary>The request names what it removes, so a volume that stays behind is no surprise.</summary>
     private bool IsRemoval => command is RemoveService or RemoveStack;
 
+    private bool IsRollback => command is RestoreStack or RestoreService or UpdateService { Rollback: true };
+
     private bool IsOfFile => command is DeployStack || ChangeSteps.IsFromFile(before, command);
 
     internal IEnumerable<ClusterProblem> List() =>
     [
         .. IsRemoval ? [] : volumes.List(), .. RouteLossPlan.List(before, after), .. ListReplicas(),
         .. command is DeployStack or RestoreStack ? RouteLossPlan.ListHosts(before, after) : [],
-        .. command is RestoreStack ? new DowngradePlan(before, after).ListLosses() : [],
+        .. IsRollback ? new DowngradePlan(before, after).ListLosses() : [],
         .. command is DeployStack deploy ? RegroupingPlan.List(before, after, deploy.Name) : new BackupGapPlan(before, after).List(),
         .. command is DeployStack { Spec.IsProtected: not true, Name: var stack } && IsProtected(before, stack)
             ? [ProblemTypes.StackUnprotected.On(new(ProblemSubject.StackKind, stack, stack, stack))]
@@ -31,8 +33,7 @@ internal sealed class LossPlan(ClusterState before, ClusterState after, Command 
     internal IEnumerable<string> ListNotices() =>
     [
         .. IsRemoval ? volumes.List().Select(loss => loss.Rendered().Message!) : [],
-        .. command is RestoreStack ? new DowngradePlan(before, after).ListNotices() : [],
-        .. command is RestoreService or UpdateService { Rollback: true } ? new DowngradePlan(before, after).ListWithData() : [],
+        .. IsRollback ? new DowngradePlan(before, after).ListNotices() : [],
     ];
 
     internal static bool IsProtected(ClusterState state, string? stack) =>

@@ -101,14 +101,13 @@ public sealed class RollbackDataTests
     }
 
     [Fact]
-    public void The_rollback_of_one_service_warns_of_an_earlier_image_on_its_data()
+    public void The_rollback_of_one_service_to_an_earlier_image_on_its_data_is_a_loss_too()
     {
         Deploy(Database(8));
         Deploy(Database(9));
         var rollback = new RestoreService(lab.Service("db").Id, 1) { At = lab.Now };
         var plan = new DifferencePlan(lab.State, CommandApplier.DryRun(lab.State, rollback), rollback).Build();
-        Assert.Empty(plan.Losses);
-        Assert.Contains("app_db gets an earlier image on volume app_data", Assert.Single(plan.Notices), StringComparison.Ordinal);
+        Assert.Equal("DatabaseDowngraded", Assert.Single(plan.Losses).Code);
     }
 
     [Fact]
