@@ -41,10 +41,10 @@ internal static class OneShotRule
     internal static bool IsGivenUp(Service service, ServiceTask task, IReadOnlyList<ServiceTask> slot) =>
         !task.IsLive && IsCandidate(service, task, slot);
 
-    /// <summary>Only the tasks since the last change count as runs of this version, also if the service has had it before.</summary>
+    /// <summary>A task that was stopped for an update or a move does not show how its program ends.</summary>
     private static bool IsCandidate(Service service, ServiceTask task, IReadOnlyList<ServiceTask> slot) =>
         task is { Status.State: TaskState.Failed, Slot: > 0 } && slot[^1].Id == task.Id && AppliesTo(service) && slot.All(IsShortRun)
-        && slot.Reverse().TakeWhile(other => ReferenceEquals(other.Spec, task.Spec)).All(HasExited);
+        && slot.Where(other => ReferenceEquals(other.Spec, task.Spec) && other.Status.State != TaskState.Shutdown).All(HasExited);
 
     internal static bool AppliesTo(Service service) => ComposeRules.Has(service.Spec.Labels, ComposeRules.OneShot)
         && !service.Spec.Mode.IsJob && Dialect.Of(service.Spec.Labels).HasComposeLifecycle && !Completion.DescribesServer(service.Spec);
