@@ -35,6 +35,10 @@ public sealed class BehaviourTests
     [Fact]
     public Task A_script_that_returns_to_an_earlier_version_is_not_retried() => CheckAsync("compose", [90013]);
 
+    /// <summary>The group moves only with some of the ids that a run draws.</summary>
+    [Fact]
+    public Task Services_rejoin_a_group_that_has_moved_without_them() => CheckAsync("compose", Enumerable.Repeat(90009UL, 10));
+
     private static async Task CheckAsync(string dialect, IEnumerable<ulong> seeds)
     {
         var options = new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount };
