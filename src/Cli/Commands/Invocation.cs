@@ -18,6 +18,9 @@ internal sealed class Invocation(ParseResult parsed, Shell shell, EngineClient? 
 
     internal EngineClient Client => client ??= shell.Connect(RootFlags.Parse(parsed));
 
+    /// <summary>The variables with which this run has filled a stack's files. The cluster knows only the stored ones.</summary>
+    internal IReadOnlyList<KeyValuePair<string, string>> Variables { get; set; } = [];
+
     internal bool HasClient => client is not null;
 
     /// <summary>The user's settings, which docker uses too.</summary>

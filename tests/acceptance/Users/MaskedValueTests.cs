@@ -42,6 +42,18 @@ public sealed class MaskedValueTests
     ];
 
     [Fact]
+    public async Task A_failed_deploy_prints_no_password_of_the_shell_but_its_ordinary_settings()
+    {
+        const string Failing = "services: {import: {image: busybox, command: [sh, -c, 'echo ${LOGIN} ${LEVEL}; exit 1']}}";
+        await using var lab = await LabCluster.UpAsync(1);
+        var orch = lab.Orch().WithVariable("LOGIN", Password).WithVariable("LEVEL", "warning");
+
+        var deploy = await orch.WithInput(Failing).TryAsync("stack deploy --resolve-image never -c - shop");
+
+        AssertHidden("the deploy", deploy.Output + deploy.Error, "| ${LOGIN} warning");
+    }
+
+    [Fact]
     public async Task No_output_for_a_viewer_no_alert_and_no_daemon_log_has_a_stored_password()
     {
         using var work = new ScratchFolder();

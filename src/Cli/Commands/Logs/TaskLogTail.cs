@@ -24,7 +24,7 @@ internal static class TaskLogTail
         var path = EngineClient.Query($"/tasks/{task}/logs", ("stdout", "1"), ("stderr", "1"), ("tail", $"{LogExcerpt.MaxRead}"));
         try
         {
-            var masked = new MaskedLines(StoredVariables.ReadMask(call.Client, stack, service, deadline.Token));
+            var masked = new MaskedLines(StoredVariables.ReadMask(call, stack, service, deadline.Token));
             await LogLines.ReadAsync(call.Client, path, service.TaskTemplate, (kind, bytes) =>
             {
                 var line = masked.Decode(kind, bytes).TrimEnd();

@@ -88,7 +88,7 @@ internal sealed class MigrationLog(Invocation call, string stack, ulong deploy, 
         try
         {
             var service = new ServiceSpec { Name = task.ServiceName, TaskTemplate = task.Spec };
-            var masked = new MaskedLines(StoredVariables.ReadMask(call.Client, stack, service, ends.Token));
+            var masked = new MaskedLines(StoredVariables.ReadMask(call, stack, service, ends.Token));
             await LogLines.ReadAsync(call.Client, path, task.Spec, (kind, bytes) => AddAsync(masked.Decode(kind, bytes)), ends.Token);
         }
         catch (Exception e) when (!ends.IsCancellationRequested

@@ -43,6 +43,7 @@ internal static class StackFiles
         var result = ComposeReader.Read(inputs);
         var known = repeatsWarnings || result.File is null ? null : variables.Stored.Inputs;
         var file = await ReportAsync(call.Shell, result with { Warnings = [.. result.Warnings.Where(IsNew)] });
+        call.Variables = file.Usage.ListValues();
         var ofMeaning = FormerReadingPlan.Ask(file, inputs, named, deployed!, variables.Stored);
         if (lifetime is null && deployed!.Services.Count == 0)
             await PreviewDeploy.RequireOrdinaryAsync(call, file, final, stop);

@@ -27,16 +27,18 @@ internal sealed class StoredVariables(EngineClient client, string stack, Cancell
     /// <summary>The mask for the lines of a task that a deploy shows. They end up in the logs of CI.</summary>
     /// <param name="stack">Null: the stack that the task's labels name, if any.</param>
     /// <param name="service">The service's name and the task's spec, which has a variable's former value until the next deploy.</param>
-    internal static ValueMask ReadMask(EngineClient client, string? stack, ServiceSpec service, CancellationToken stop)
+    internal static ValueMask ReadMask(Invocation call, string? stack, ServiceSpec service, CancellationToken stop)
     {
         stack ??= service.TaskTemplate.ContainerSpec?.Labels.GetValueOrDefault(StackSpec.NamespaceLabel);
-        return stack is null ? ValueMask.None : CreateMask(new StoredVariables(client, stack, stop).Stored, service);
+        return stack is null ? ValueMask.None : CreateMask(new StoredVariables(call.Client, stack, stop).Stored, service, call.Variables);
     }
 
-    internal static ValueMask CreateMask(StackEnv stored, ServiceSpec service)
+    /// <param name="local">Those of a shell or an env file. Many are ordinary settings, which stay readable.</param>
+    internal static ValueMask CreateMask(StackEnv stored, ServiceSpec service, IEnumerable<KeyValuePair<string, string>> local)
     {
         var running = new FieldIndex(stored.Inputs?.Fields ?? []).Find(service).SelectMany(text => text.Filled.ListValues());
-        return new(EnvironmentList.ByName(stored.Env).Concat(running));
+        var names = new Lazy<string>(() => $"{service.Name}\0{service.TaskTemplate.ContainerSpec?.Image}");
+        return new(EnvironmentList.ByName(stored.Env).Concat(running).Concat(MaskedValuePlan.Choose(local, names)));
     }
 
     /// <summary>The inputs with these variables, and with the stack's recorded dialect.</summary>

@@ -20,8 +20,7 @@ internal static class FileQuestionPlan
             return file;
         List<string> own = [.. spec.Services.Select(service => service.Name), .. file.Disabled.Select(key => $"{stack.Name}_{key}")];
         var lost = ListLost(file.Inputs!.Files, own, recorded, stack);
-        var local = file.Usage.Values.Where(one => file.StoredValues.GetValueOrDefault(one.Name) != one.Value)
-            .Select(one => KeyValuePair.Create(one.Name, one.Value));
+        var local = file.Usage.ListValues().Where(pair => file.StoredValues.GetValueOrDefault(pair.Key) != pair.Value);
         return file with
         {
             LostServices = lost, FormerlySupplied = recorded.Supplied ?? [],

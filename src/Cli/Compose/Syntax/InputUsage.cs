@@ -24,6 +24,8 @@ internal sealed class InputUsage
     /// <summary>The variables from which secrets take their data.</summary>
     internal SortedSet<string> OfSecrets { get; } = new(StringComparer.Ordinal);
 
+    internal List<KeyValuePair<string, string>> ListValues() => [.. Values.Select(one => KeyValuePair.Create(one.Name, one.Value))];
+
     /// <summary>Records the result of a look-up, and returns it.</summary>
     internal string? Record(string name, string? value)
     {

@@ -191,7 +191,7 @@ public sealed class StoredValueTests
         await scene.StoreAsync("PASSWORD=new-password");
 
         var stored = await scene.SendAsync<StackEnv>("GET", "/env");
-        var mask = StoredVariables.CreateMask(stored, scene.Files.State.ServiceIndex.Named("shop_web")!.Spec);
+        var mask = StoredVariables.CreateMask(stored, scene.Files.State.ServiceIndex.Named("shop_web")!.Spec, []);
 
         Assert.Equal("URL=db://app:${PASSWORD}@db/1", mask.Hide(Url));
     }
