@@ -36,7 +36,7 @@ begin_solution() {
 # The linters run beside that build.
 finish_solution() {
     ! wants lint || run_lint
-    [ -z "$builder" ] || wait "$builder" || abort "the build failed"
+    [ -z "$builder" ] || await_job "$builder" || abort "the build failed"
 }
 
 # The suites that need no release binary.
@@ -45,7 +45,7 @@ test_sources() {
     finish_simulation
 }
 
-finish_simulation() { [ -z "$simulator" ] || wait "$simulator"; }
+finish_simulation() { [ -z "$simulator" ] || await_job "$simulator"; }
 
 # As test_sources, but leaves the simulation running.
 begin_sources() {

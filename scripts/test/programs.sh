@@ -35,7 +35,7 @@ prepare_acceptance() {
     job=$!
     [[ ${classes[*]} != *Clients/* || $parts = "$solution_parts" ]] || build_suites acceptance/Clients/DockerDotNet
     ! needs_released_version "${classes[@]}" || use_released_version
-    wait $job || exit
+    await_job $job || exit
     use_release_binary
 }
 
@@ -106,7 +106,7 @@ build_release() {
 use_release_binary() {
     if [ -z "${ORCH_BINARY-}" ]; then
         [ -n "${compiler-}" ] || start_release_build
-        wait "$compiler" || abort "the release binary was not built"
+        await_job "$compiler" || abort "the release binary was not built"
         ORCH_BINARY=$(find_native) || abort "the sources changed during the build"
     fi
     [ -x "$ORCH_BINARY" ] || abort "ORCH_BINARY: $ORCH_BINARY is not a program"

@@ -23,6 +23,7 @@
 counts="$root/build/test-counts"
 failures="$root/build/test-failures"
 flaky="$root/build/test-flaky"
+succeeded="$root/build/test-jobs"
 
 # A strict run needs root and all packages, and fails for a skip that it does not expect.
 is_strict=''
@@ -34,8 +35,8 @@ step_limit=$((3600 + ${ORCH_TEST_LIMIT:-0}))
 is_root() { [ "$(id -u)" = 0 ]; }
 
 start_run() {
-    rm -rf "$steps"
-    mkdir -p "$root/build/failed" "$steps"
+    rm -rf "$steps" "$succeeded"
+    mkdir -p "$root/build/failed" "$steps" "$succeeded"
     truncate --size 0 "$counts" "$failures" "$flaky" "$phases" "$skips"
     trap stop_jobs EXIT
     [ -z "$is_strict" ] || is_root || abort "this run needs root; ./test runs without it"
@@ -44,8 +45,14 @@ start_run() {
 # Starts a command in a process group of its own, which is killed when the run ends.
 in_background() {
     set -m
-    "$@" </dev/null &
+    { "$@" && : >"$succeeded/$BASHPID"; } </dev/null &
     set +m
+}
+
+# Bash may forget the status of a job that has ended long before, as when another process has had its pid since.
+await_job() { # PID
+    wait "$1" 2>/dev/null
+    [ -e "$succeeded/$1" ]
 }
 
 stop_jobs() {
