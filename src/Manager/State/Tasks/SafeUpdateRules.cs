@@ -23,7 +23,8 @@ internal static class SafeUpdateRules
         var isStated = config?.Order is { Length: > 0 } || service.Spec.UpdateConfig?.Order == "stop-first";
         if (isStated || !state.RouteIndex.Forwards(service.Id) || !IsOfStackFile(service))
             return false;
-        return !ListTemplates(service).Any(template => HasData(state, template) || HoldsHost(template)) && !IsSingular(state, service);
+        var holdsDataOrHost = ListTemplates(service).Any(template => HasData(state, template) || HoldsHost(template));
+        return !holdsDataOrHost && !IsSingular(state, service);
     }
 
     /// <summary>The service's spec for <c>?insertDefaults=true</c>, with the orders that its update and its rollback have.</summary>
@@ -56,7 +57,9 @@ internal static class SafeUpdateRules
             return false;
         var tasks = state.Tasks.OfService(service.Id).ToList();
         var hasSpoiledOldTasks = changed.Count > 0 && tasks.Exists(task => task.IsServing && IsOld(task));
-        return hasSpoiledOldTasks || (tasks.Exists(WasStopped) && !tasks.Exists(task => task.IsServing && !isMonitored(task)));
+        var hasProvenTask = tasks.Exists(task => task.IsServing && !isMonitored(task));
+        var hasCausedOutage = tasks.Exists(WasStopped) && !hasProvenTask;
+        return hasSpoiledOldTasks || hasCausedOutage;
 
         bool IsOld(ServiceTask task) => ReferenceEquals(task.Spec, service.PreviousSpec?.TaskTemplate);
 
