@@ -43,6 +43,7 @@ internal static class AllowedCalls
         "POST /api/nodes/{id}/update", "DELETE /api/nodes/{id}", "POST /api/orch/rebalance", "DELETE /api/orch/rebalance",
         "POST /api/orch/volumes/{name}/move", "POST /api/orch/volumes/{name}/abandon", "POST /api/orch/volumes/{name}/backup",
         "POST /api/orch/volumes/{name}/verify",
+        "POST /api/orch/volumes/{name}/restore/cancel",
         "GET /api/orch/volumes/{name}/snapshots", "POST /api/orch/volumes/{name}/restore", "POST /api/orch/swarm/snapshots",
         "POST /api/containers/{id}/start", "POST /api/containers/{id}/stop", "POST /api/containers/{id}/restart",
         "POST /api/containers/{id}/kill", "DELETE /api/containers/{id}",

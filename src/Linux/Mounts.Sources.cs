@@ -9,7 +9,11 @@ public readonly record struct MountSource(string Device, string Path)
 }
 
 /// <summary>A line of mountinfo, proc_pid_mountinfo(5).</summary>
-public sealed record MountLine(string Id, MountSource Source, string Point, bool ReadOnly);
+public sealed record MountLine(string Id, MountSource Source, string Point, bool ReadOnly)
+{
+    /// <summary>That of the file system, such as <c>ext4</c>.</summary>
+    public string Type { get; init; } = "";
+}
 
 /// <summary>The sources of mounts.</summary>
 public static partial class Mounts
@@ -17,7 +21,10 @@ public static partial class Mounts
     public static IReadOnlyList<MountLine> ParseLines(string mountInfo) =>
     [
         .. mountInfo.Split('\n').Select(line => line.Split(' ')).Where(fields => fields.Length > 5).Select(fields => new MountLine(
-            fields[0], new(fields[2], Unescape(fields[3])), Unescape(fields[4]), fields[5].StartsWith("ro", StringComparison.Ordinal))),
+            fields[0], new(fields[2], Unescape(fields[3])), Unescape(fields[4]), fields[5].StartsWith("ro", StringComparison.Ordinal))
+        {
+            Type = fields.SkipWhile(field => field != "-").ElementAtOrDefault(1) ?? "",
+        }),
     ];
 
     /// <summary>The source that a bind mount of the path has; null if its mount is outside of this process's root.</summary>

@@ -168,6 +168,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
     /// <summary>The proxy's ports on this host.</summary>
     public ProxyPortAccess ProxyPorts => new(networks);
     public ClusterPortAccess ClusterPort => new(networks);
+    internal FolderHolds FolderHolds => LazyInitializer.EnsureInitialized(ref field, () => new(OwnedVolumes, options.Time));
     public FloatingAddressAccess Floating => field ??= new(networks);
 
     /// <summary>The cgroup of the shim, the proxy and all containers.</summary>
@@ -260,7 +261,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
                 UsedRanges = UsedRangesAsync,
                 TunnelKey = networks.TunnelKey,
                 WireGuard = networks.WireGuard,
-                Labels = () => settings.LabelValues, FloatingAddresses = () => Floating.Reported,
+                Labels = () => settings.LabelValues, FloatingAddresses = () => Floating.Reported, NeedsVrrp2 = () => Floating.NeedsVrrp2,
                 GenericResources = () => settings.Offered(Cdi),
                 VolumeDrivers = VolumeDriversAsync, HasGlusterFs = () => GlusterFs.IsInstalled,
                 Volumes = (OwnedVolumes, peers), VolumeInventory = new(Volumes, Containers, options.Time),

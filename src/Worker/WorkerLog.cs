@@ -35,7 +35,7 @@ internal static partial class WorkerLog
     [LoggerMessage(21, LogLevel.Warning, "Paused container {Container}, which writes to a disk that is below its floor")]
     public static partial void WriterPaused(this ILogger log, string container);
 
-    [LoggerMessage(23, LogLevel.Information, "Resumed container {Container}, because the disk has room again")]
+    [LoggerMessage(23, LogLevel.Information, "Resumed container {Container}, which has room on the disk, or has stopped writing")]
     public static partial void WriterResumed(this ILogger log, string container);
 
     [LoggerMessage(30, LogLevel.Warning, "Paused container {Container} of service {Service}, which writes beyond a disk quota")]
@@ -43,4 +43,10 @@ internal static partial class WorkerLog
 
     [LoggerMessage(31, LogLevel.Information, "Container {Container} is no longer paused for a disk quota")]
     public static partial void ResumedForQuota(this ILogger log, string container);
+
+    [LoggerMessage(32, LogLevel.Warning, "Paused container {Container}, because the shared folder {Folder} has grown beyond a limit")]
+    public static partial void PausedForFolder(this ILogger log, string container, string folder);
+
+    [LoggerMessage(33, LogLevel.Information, "Container {Container} is no longer paused for a shared folder")]
+    public static partial void ResumedForFolder(this ILogger log, string container);
 }

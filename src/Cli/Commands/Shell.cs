@@ -57,6 +57,9 @@ internal sealed record Shell
     /// <summary>Standard input is a terminal, so keys can be read as they are pressed.</summary>
     internal bool InputIsTerminal { get; init; }
 
+    /// <summary>A person is there. CI systems set the variable, and some give their jobs a terminal.</summary>
+    internal bool CanAsk => InputIsTerminal && IsTerminal && ErrorIsTerminal && string.IsNullOrEmpty(Environment.GetValueOrDefault("CI"));
+
     /// <summary>While this is set, the command handles SIGINT and SIGTERM itself, and they do not cancel it.</summary>
     internal bool KeepsSignals { get; set; }
 

@@ -5,6 +5,7 @@ using Orchestrator.Daemon.Membership;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Worker.Images;
 using Orchestrator.Worker.Volumes.Backups;
 
@@ -30,6 +31,9 @@ internal sealed class SwarmSnapshotApi(NodeMembership membership, ResticHost res
         var (state, isInit) = (await manager.Cluster.FreshAsync(request.Stop), request.Flag("init"));
         if (state.Swarm?.Spec.Backup is not { } policy || membership.Node is not { } member)
             throw new ApiException(400, "the swarm has no repository: name a file, or set one with \"orch swarm update --backup-to\"");
+        if (state.IsPaused)
+            throw new ApiException(StatusCodes.Status409Conflict, ProblemTypes.PausedRefusal);
+
         // A success on another manager would leave the leader's fault, and its condition, as they are.
         if (manager.Managers.View.Leader is { } leader && leader != manager.Self && HasFailingBackups(state, leader))
         {
@@ -53,7 +57,7 @@ internal sealed class SwarmSnapshotApi(NodeMembership membership, ResticHost res
             member.Backups?.NoteRequestedBackup();
         await request.ReplyAsync(new SwarmSnapshotReply
         {
-            Repository = policy.To, Snapshot = saved.Result.Snapshot!, Images = saved.Images, Warning = saved.Warning,
+            Repository = policy.To, Snapshot = saved.Result.Snapshot, Images = saved.Images, Warning = saved.Warning,
         });
     }
 

@@ -1,6 +1,7 @@
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using Orchestrator.Manager.Backups.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Networking;
 using Orchestrator.Shared.Hosting;
@@ -28,7 +29,7 @@ internal sealed class NodeLinks(CredentialHolder credentials, TimeProvider time)
     /// <summary>Connects to a node's Engine API.</summary>
     /// <exception cref="NodeUnreachableException">The node does not answer, or another host answers at its address.</exception>
     internal Task<HalfCloseTlsStream> EngineAsync(ClusterState state, NodeId node, CancellationToken stop) =>
-        EngineAsync(state, node, WireGuardNodes.DialAddress(state.Nodes.GetValueOrDefault(node)), stop);
+        EngineAsync(state, node, AddressOf(state, node), stop);
 
     /// <summary>The same at a given address.</summary>
     internal async Task<HalfCloseTlsStream> EngineAsync(ClusterState state, NodeId node, string? address, CancellationToken stop)
@@ -52,11 +53,14 @@ internal sealed class NodeLinks(CredentialHolder credentials, TimeProvider time)
     /// <param name="state">Read for each connection, because the node's address may change.</param>
     internal RpcChannel Open(Func<ClusterState> state, NodeId node) => new(new()
     {
-        Connect = stop => To(WireGuardNodes.DialAddress(state().Nodes.GetValueOrDefault(node)), node, MutualTls.Http2)(stop),
+        Connect = stop => To(AddressOf(state(), node), node, MutualTls.Http2)(stop),
         ConnectTimeout = ConnectTimeout,
         KeepAlive = TimeSpan.FromSeconds(3),
         Time = time,
     });
+
+    private static string? AddressOf(ClusterState state, NodeId id) =>
+        state.Nodes.GetValueOrDefault(id) is { } node && PauseSteps.MayCall(state, node) ? WireGuardNodes.DialAddress(node) : null;
 
     private RpcConnect To(string? address, NodeId node, SslApplicationProtocol protocol)
     {

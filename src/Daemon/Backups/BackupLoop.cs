@@ -29,7 +29,7 @@ internal sealed class BackupLoop(BackupOptions options, Func<RunningManager?> ma
     {
         while (true)
         {
-            if (manager() is { } running)
+            if (manager() is { Cluster.Current.IsPaused: false } running)
                 await TryAsync(running, stop);
             else
                 report = new();

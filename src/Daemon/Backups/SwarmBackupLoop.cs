@@ -63,10 +63,10 @@ internal sealed class SwarmBackupLoop(ManagerHost manager, SwarmRepository repos
         _ => null,
     };
 
-    /// <summary>Null: the swarm has no backups.</summary>
+    /// <summary>Null: the swarm has no backups, or is paused.</summary>
     private BackupOrder? FindOrder(ClusterState state)
     {
-        if (state.Swarm?.Spec.Backup is not { } policy)
+        if (state.Swarm is not { IsPaused: false, Spec.Backup: { } policy })
             return null;
         var settings = BackupSecrets.Digest(policy, state.SecretData(policy.Password), state.SecretData(policy.Env));
         return new(policy.Schedule, Interlocked.Read(ref requestedBackups), settings);

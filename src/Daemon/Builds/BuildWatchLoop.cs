@@ -48,7 +48,7 @@ internal sealed class BuildWatchLoop(
     internal List<Task> Begin(KeyedWorkers<string> polls)
     {
         var (state, begun) = (cluster.Current, new List<Task>());
-        foreach (var config in state.Configs.Values.Where(c => !polls.IsRunning(c.Id)))
+        foreach (var config in state.IsPaused ? [] : state.Configs.Values.Where(c => !polls.IsRunning(c.Id)))
         {
             if (BuildWatch.FromConfig(config.Spec) is not { } watch || !BuildOwnerPlan.IsOwn(watch, managers(), state.Nodes))
                 continue;

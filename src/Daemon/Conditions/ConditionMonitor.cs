@@ -5,6 +5,7 @@ using Orchestrator.Linux;
 using Orchestrator.Manager;
 using Orchestrator.Manager.Api;
 using Orchestrator.Runtime.Cgroups;
+using Orchestrator.Runtime.Disks;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Masking;
@@ -87,15 +88,14 @@ internal sealed class ConditionMonitor(
 
     private void CheckDisks()
     {
-        var root = FileSystemUsage.Read(dataRoot);
-        CheckDisk("the data root", dataRoot, root);
+        CheckDisk("the data root", dataRoot, FileSystemUsage.Read(dataRoot));
 
         // The folders of the volumes and of the journal may be mounts, or links to disks of their own.
         var volumes = Path.Combine(dataRoot, "volumes");
-        var fault = FindOwnDisk(volumes, root) is { } disk ? FindFull($"the volumes in {volumes}", disk) : null;
+        var fault = FindOwnDisk(volumes) is { } disk ? FindFull($"the volumes in {volumes}", volumes, disk) : null;
         conditions.Set(ConditionTypes.DiskFull, volumes, fault);
         var journal = ManagerHost.JournalDirectory(dataRoot);
-        if (FindOwnDisk(journal, root) is { } own)
+        if (FindOwnDisk(journal) is { } own)
         {
             CheckDisk("the journal", journal, own);
             return;
@@ -111,17 +111,14 @@ internal sealed class ConditionMonitor(
         conditions.Set(
             ConditionTypes.DiskPressure, path,
             DiskPressurePlan.Evaluate($"{what} {path}", (usage.Bytes, usage.AvailableBytes), (usage.Inodes, usage.AvailableInodes), before));
-        conditions.Set(ConditionTypes.DiskFull, path, FindFull($"{what} {path}", usage));
+        conditions.Set(ConditionTypes.DiskFull, path, FindFull($"{what} {path}", path, usage));
     }
 
-    private static FileSystemUsage? FindOwnDisk(string folder, FileSystemUsage root)
-    {
-        var own = Directory.Exists(folder) ? FileSystemUsage.Read(folder) : root;
-        return own.Id != root.Id || own.Bytes != root.Bytes ? own : null;
-    }
+    private FileSystemUsage? FindOwnDisk(string folder) => DataDisks.IsApart(folder, dataRoot) ? FileSystemUsage.Read(folder) : null;
 
-    private static string? FindFull(string location, FileSystemUsage usage) =>
-        DiskPressurePlan.FindFull(location, usage.AvailableBytes, (usage.Inodes, usage.AvailableInodes));
+    private string? FindFull(string location, string path, FileSystemUsage usage) => DiskPressurePlan.FindFull(
+        location, (usage.Bytes, usage.AvailableBytes), (usage.Inodes, usage.AvailableInodes),
+        wasFull: conditions.Current.Any(c => c.Type == ConditionTypes.DiskFull && c.Subject == path));
 
     private void CheckRegressions(DateTimeOffset now)
     {

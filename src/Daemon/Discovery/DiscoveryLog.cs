@@ -19,4 +19,7 @@ internal static partial class DiscoveryLog
 
     [LoggerMessage(404, LogLevel.Warning, "UDP port {Port} cannot be used to find nodes on this link: {Reason}")]
     public static partial void LinkQueryFailed(this ILogger log, int port, string reason);
+
+    [LoggerMessage(405, LogLevel.Warning, "The node at {Address} has taken over from this node's manager, and is followed")]
+    public static partial void SuccessorFound(this ILogger log, string address);
 }

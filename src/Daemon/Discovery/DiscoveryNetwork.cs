@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Shared.Security;
@@ -26,7 +27,7 @@ internal sealed class DiscoveryNetwork(CredentialHolder credentials, LinkQuery l
         try
         {
             var contact = await DiscoveryRpc.CallAsync(channel, own, deadline.Token);
-            return new(address, peer!.NodeId, contact);
+            return new(address, peer!.NodeId, contact) { IsFromManager = peer.Role == NodeRole.Manager };
         }
         catch (RpcException refusal) when (peer is not null
             && refusal.Status is RpcStatus.PermissionDenied or RpcStatus.Unauthenticated)

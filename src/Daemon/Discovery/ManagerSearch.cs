@@ -7,7 +7,7 @@ namespace Orchestrator.Daemon.Discovery;
 
 /// <summary>
 /// Looks for the managers while this node has no session. It needs no leader, so managers that all have new addresses find each other and
-/// can then elect one. A manager that has moved also calls the silent nodes, which may know no way to it.
+/// can then elect one. A manager that has moved or has taken over also calls the silent nodes, which may know no way to it.
 /// </summary>
 /// <param name="due">Signalled when the session ends.</param>
 internal sealed class ManagerSearch(
@@ -27,6 +27,12 @@ internal sealed class ManagerSearch(
     /// <summary>The last logged result for each manager: the addresses at which it has responded.</summary>
     private readonly Dictionary<NodeId, string> logged = [];
 
+    /// <summary>The address of a caller that says that it has taken over. It counts when a manager confirms that there.</summary>
+    private string? claimant;
+
+    /// <summary>Makes a successor this worker's only manager.</summary>
+    internal required Action<ManagerPeer> Follow { get; init; }
+
     /// <summary>Serves another node's call. A manager's call is no proof of its address, which the next round checks.</summary>
     internal NodeContact Respond(NodeId caller, NodeContact contact)
     {
@@ -34,6 +40,12 @@ internal sealed class ManagerSearch(
         if (!now.HasSession && callers.GetValueOrDefault(caller) != contact.Address && now.Managers.Any(one => one.NodeId == caller))
         {
             callers[caller] = contact.Address;
+            due.Set();
+        }
+
+        if (ManagerSearchPlan.ClaimsSuccession(contact, now))
+        {
+            Volatile.Write(ref claimant, contact.Address);
             due.Set();
         }
 
@@ -47,7 +59,8 @@ internal sealed class ManagerSearch(
             await due.WaitAsync(FirstDelay + (view().Spread * (1 + services.Jitter())), services.Time, stop);
             for (var round = 1; view() is { HasSession: false } now; round++)
             {
-                await SearchAsync(now, stop);
+                if (!await FollowClaimantAsync(now, stop))
+                    await SearchAsync(now, stop);
                 await due.WaitAsync(Retry.Delay(round, services.Jitter()) + now.Spread, services.Time, stop);
             }
 
@@ -57,17 +70,31 @@ internal sealed class ManagerSearch(
         }
     }
 
-    private static NodeContact Describe(SearchView now) => new(now.Own.ClusterAddr) { Member = now.Own.Member, Managers = now.Managers };
+    private static NodeContact Describe(SearchView now) =>
+        new(now.Own.ClusterAddr) { Member = now.Own.Member, Managers = now.Managers, Predecessors = now.Predecessors };
+
+    private async Task<bool> FollowClaimantAsync(SearchView now, CancellationToken stop) =>
+        Interlocked.Exchange(ref claimant, null) is { } address && TryFollow(await CallAsync(now, [address], stop));
+
+    private bool TryFollow(IEnumerable<LocateResponse> responses)
+    {
+        if (ManagerSearchPlan.FindSuccessor(view(), responses) is not { } successor)
+            return false;
+        services.Log.SuccessorFound(successor.Address);
+        Follow(successor);
+        return true;
+    }
 
     private async Task AnnounceUntilLostAsync(CancellationToken stop)
     {
         for (var round = 0; view() is { HasSession: true } now;)
         {
-            var hasMoved = now.Own is { Worker: false, FormerAddr: not null };
-            var silent = hasMoved ? now.SilentNodes.ToList() : [];
+            await FollowClaimantAsync(now, stop); // the replaced manager may still run, cut off from its successor
+            var mayBeUnknown = now is { Own.Worker: false } and ({ Own.FormerAddr: not null } or { Predecessors.Count: > 0 });
+            var silent = mayBeUnknown ? now.SilentNodes.ToList() : [];
             round = silent.Count == 0 ? 1 : round + 1;
             await CallAsync(now, silent.OrderBy(_ => services.Jitter()).Take(ManagerSearchPlan.MaxAddresses), stop);
-            await due.WaitAsync(hasMoved ? AnnounceRetry.Delay(round, services.Jitter()) : null, services.Time, stop);
+            await due.WaitAsync(mayBeUnknown ? AnnounceRetry.Delay(round, services.Jitter()) : null, services.Time, stop);
         }
     }
 
@@ -88,6 +115,8 @@ internal sealed class ManagerSearch(
         var candidates = ManagerSearchPlan.Candidates(now.Own, missing, now.Nodes).Concat(callers.Values).Concat(onLink);
         responses.AddRange(await CallAsync(now, candidates.Where(called.Add), stop));
         responses.AddRange(await CallAsync(now, ManagerSearchPlan.Referrals(missing, responses).Where(called.Add), stop));
+        if (TryFollow(responses))
+            return;
         foreach (var manager in missing)
             Record(manager, ManagerSearchPlan.Confirm(manager, responses));
     }

@@ -1,5 +1,6 @@
 using System.Net;
 using Orchestrator.Daemon.Identity;
+using Orchestrator.Manager.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Protocol;
@@ -9,7 +10,11 @@ namespace Orchestrator.Daemon.Discovery;
 /// <summary>The response of a node of this cluster.</summary>
 /// <param name="Called">The address that was called, or the host name, with the port.</param>
 /// <param name="Node">From the certificate.</param>
-internal sealed record LocateResponse(string Called, NodeId Node, NodeContact Contact);
+internal sealed record LocateResponse(string Called, NodeId Node, NodeContact Contact)
+{
+    /// <summary>From the certificate too.</summary>
+    internal bool IsFromManager { get; init; }
+}
 
 /// <summary>Decides where a node looks for managers, and which responses it believes.</summary>
 internal static class ManagerSearchPlan
@@ -42,6 +47,16 @@ internal static class ManagerSearchPlan
         .. responses.Where(one => one.Node == manager.NodeId && one.Contact.Member == manager.Member && one.Contact.Address == one.Called)
             .Select(one => one.Called).Distinct(StringComparer.Ordinal),
     ];
+
+    /// <summary>Whether the node says that it has taken over from the managers that this worker knows.</summary>
+    internal static bool ClaimsSuccession(NodeContact contact, SearchView view) =>
+        view is { Own.Worker: true, Managers.Count: > 0 } && view.Managers.All(one => contact.Predecessors.Contains(MemberNumber.Of(one)));
+
+    /// <summary>The manager that this worker has to follow. A worker's claim counts for nothing.</summary>
+    internal static ManagerPeer? FindSuccessor(SearchView view, IEnumerable<LocateResponse> responses) =>
+        (from one in responses
+         where one.IsFromManager && ClaimsSuccession(one.Contact, view)
+         select new ManagerPeer { NodeId = one.Node, Address = one.Called, Member = one.Contact.Member }).FirstOrDefault();
 
     /// <summary>The peers to store. Those that are gone stay at the end, because all nodes may be shutting down.</summary>
     internal static IReadOnlyList<string> Remember(IReadOnlyList<string> stored, OverlayTable table)

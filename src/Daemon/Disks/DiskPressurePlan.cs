@@ -8,12 +8,16 @@ internal static class DiskPressurePlan
 
     private const long FullBytes = 4 << 20, FullInodes = 16;
 
+    /// <summary>More than a task frees when it fails for the disk, and takes again at its next start.</summary>
+    private const long RoomBytes = 16 << 20, RoomInodes = 256;
+
     /// <summary>The message of a disk on which writes fail; null while they work.</summary>
-    internal static string? FindFull(string location, long freeBytes, (long Total, long Free) inodes)
+    internal static string? FindFull(string location, (long Total, long Free) bytes, (long Total, long Free) inodes, bool wasFull)
     {
-        if (freeBytes < FullBytes)
+        if (bytes.Free < (wasFull ? Math.Clamp(bytes.Total / 20, FullBytes, RoomBytes) : FullBytes))
             return $"the disk of {location} is full: free some space";
-        return inodes.Total > 0 && inodes.Free < FullInodes ? $"the disk of {location} has no free inodes: delete files" : null;
+        var minInodes = wasFull ? Math.Clamp(inodes.Total / 20, FullInodes, RoomInodes) : FullInodes;
+        return inodes.Total > 0 && inodes.Free < minInodes ? $"the disk of {location} has no free inodes: delete files" : null;
     }
 
     /// <summary>

@@ -1,6 +1,7 @@
 using System.Net;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model.Networking;
+using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Network.Firewalls;
 
 namespace Orchestrator.Daemon.Floating;
@@ -10,7 +11,7 @@ internal sealed class FloatingElection(KeepalivedProcess process, AddressDrain d
 {
     private static readonly TimeSpan RestartInterval = TimeSpan.FromSeconds(10);
 
-    private long? startedAt;
+    private long? startedAt, claimedAt;
     private bool isAdopted;
 
     internal KeepalivedProcess Process => process;
@@ -22,9 +23,9 @@ internal sealed class FloatingElection(KeepalivedProcess process, AddressDrain d
     internal string? Failure { get; private set; }
 
     /// <param name="wanted">Null: the node must not take part.</param>
-    internal async Task ReconcileAsync(FloatingSubnet? wanted, HostLinks host, CancellationToken stop)
+    internal async Task ReconcileAsync(FloatingSubnet? wanted, FloatingAssignment assignment, HostLinks host, CancellationToken stop)
     {
-        var configuration = wanted is null ? null : VrrpPlan.Configure(wanted);
+        var configuration = wanted is null ? null : VrrpPlan.Configure(wanted, assignment);
         if (process.Configuration is { } present)
         {
             var (address, isRunning) = (VrrpPlan.ReadAddress(present), process.IsRunning);
@@ -32,8 +33,11 @@ internal sealed class FloatingElection(KeepalivedProcess process, AddressDrain d
             if (!isAdopted)
                 drain.Clear(address);
             isAdopted = true;
-            if (isRunning && present == configuration)
+            var claiming = wanted is null ? null : VrrpPlan.Configure(wanted, assignment, claims: true);
+            if (isRunning && (present == configuration || present == claiming))
             {
+                var claim = isHeld ? null : assignment.Claims.FirstOrDefault(one => one.Address == address.ToString());
+                Reload(present, IsDue(claim) ? claiming! : configuration!, claim);
                 SetReport(new(address.ToString(), isHeld));
                 Failure = null;
                 return;
@@ -52,11 +56,26 @@ internal sealed class FloatingElection(KeepalivedProcess process, AddressDrain d
             Start(wanted!.Address, configuration);
     }
 
+    private bool IsDue(FloatingClaim? claim)
+    {
+        claimedAt = claim is null ? null : claimedAt ?? loop.Time.GetTimestamp();
+        return claimedAt is { } since && loop.Time.GetElapsedTime(since) >= claim!.After;
+    }
+
+    private void Reload(string present, string next, FloatingClaim? claim)
+    {
+        if (next == present)
+            return;
+        process.Reload(next);
+        if (claim is not null)
+            loop.Log.AddressClaimed(claim.Address);
+    }
+
     private void Start(IPAddress address, string configuration)
     {
         try
         {
-            startedAt = loop.Time.GetTimestamp();
+            (startedAt, claimedAt) = (loop.Time.GetTimestamp(), null);
             process.Start(configuration);
             loop.Log.ElectionJoined(address);
         }

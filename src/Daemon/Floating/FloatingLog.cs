@@ -13,4 +13,7 @@ internal static partial class FloatingLog
 
     [LoggerMessage(3, LogLevel.Information, "This node no longer holds the floating address {Address}")]
     public static partial void AddressReleased(this ILogger log, string address);
+
+    [LoggerMessage(4, LogLevel.Warning, "No member holds the floating address {Address}, so this node takes it from any other host")]
+    public static partial void AddressClaimed(this ILogger log, string address);
 }

@@ -16,13 +16,16 @@ internal sealed record FloatingSubnet(IPAddress Address, LinkInfo Link, AddressI
         : FindReservedUse();
 
     /// <summary>Null if the host is not on that subnet, or only by a link without neighbours, such as that of a VPN.</summary>
-    internal static FloatingSubnet? Find(IPAddress address, HostLinks host) =>
-        (from own in host.Addresses
-         where own.IsStable && own.Address.AddressFamily == address.AddressFamily && SubnetOf(own).Contains(address)
-         join link in host.Links on own.Link equals link.Index
-         where (link.Flags & (Multicast | NoArp)) == Multicast && host.IsExternal(link)
-         orderby own.Address.Equals(address) descending, link.Index
-         select new FloatingSubnet(address, link, own)).FirstOrDefault();
+    /// <remarks>Of several links, strict reverse path filtering lets only the one of the route hear the other nodes.</remarks>
+    internal static FloatingSubnet? Find(IPAddress address, HostLinks host) => ListAll(address, host)
+        .OrderByDescending(one => (one.Own.Address.Equals(address), one.Link == host.LinkTo(address), -one.Link.Index)).FirstOrDefault();
+
+    internal static IEnumerable<FloatingSubnet> ListAll(IPAddress address, HostLinks host) =>
+        from own in host.Addresses
+        where own.IsStable && own.Address.AddressFamily == address.AddressFamily && SubnetOf(own).Contains(address)
+        join link in host.Links on own.Link equals link.Index
+        where (link.Flags & (Multicast | NoArp)) == Multicast && host.IsExternal(link)
+        select new FloatingSubnet(address, link, own);
 
     /// <summary>The entry that keepalived adds to the holder's link.</summary>
     internal static AddressInfo? FindHeld(IPAddress address, IEnumerable<AddressInfo> addresses) => addresses.FirstOrDefault(

@@ -1,5 +1,5 @@
 using System.Net;
-using System.Text;
+using System.Net.Sockets;
 using Orchestrator.Daemon.Identity;
 using Orchestrator.Daemon.Routes;
 using Orchestrator.Daemon.Settings;
@@ -19,24 +19,25 @@ namespace Orchestrator.Daemon.Floating;
 /// </summary>
 internal sealed class FloatingSupervisor : IDisposable
 {
-    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1), InspectionTimeout = TimeSpan.FromSeconds(5);
 
     private readonly WorkerHost worker;
     private readonly LoopServices loop;
     private readonly LoopWork work;
-    private readonly string path;
+    private readonly FloatingFile file;
     private readonly FloatingElection[] elections;
     private readonly AsyncLock changeLock = new();
     private readonly Wakeup wakeup = new();
-    private volatile IReadOnlyList<string>? assigned; // null until the leader has sent them
-    private volatile bool isWithdrawn;
+    private volatile FloatingAssignment? assigned; // null until the leader has sent it
+    private volatile bool isWithdrawn, hasSession;
+    private (string?, DateTime) inspected;
     private HostLinks host = new([], [], []);
-    private bool isActive;
+    private bool isActive, hasServedInSession;
 
     internal FloatingSupervisor(DaemonOptions options, WorkerHost worker, ProxySupervisor proxy, LoopServices loop)
     {
         (this.worker, this.loop, work) = (worker, loop, new("floating address", loop.Time, loop.Log));
-        path = Path.Combine(new NodeIdentityFile(options.DataRoot).Directory, "floating-addresses");
+        file = new(Path.Combine(new NodeIdentityFile(options.DataRoot).Directory, "floating-addresses"));
         var drain = new AddressDrain(worker.Floating.Table, proxy, loop.Time);
         elections =
         [
@@ -49,9 +50,32 @@ internal sealed class FloatingSupervisor : IDisposable
     {
         if (message is { Floating: null, Complete: false })
             return;
-        assigned = message.Floating?.Addresses ?? [];
+        (assigned, hasSession) = (message.Floating ?? new(), true);
         wakeup.Set();
     }
+
+    internal void EndSession() => hasSession = false;
+
+    /// <summary>The managers do not know this node, so its stored right has ended.</summary>
+    internal void Revoke()
+    {
+        assigned = new();
+        wakeup.Set();
+    }
+
+    /// <summary>Looks at a keepalived that is new. Call it before the node first describes itself.</summary>
+    internal Task InspectAsync(CancellationToken stop) => work.TryAsync("asking keepalived for its version", async () =>
+    {
+        var program = KeepalivedProcess.Find();
+        var seen = (program, program is null ? default : File.GetLastWriteTimeUtc(program));
+        if (seen == inspected)
+            return;
+        inspected = seen;
+        var about = program is null
+            ? null
+            : await new ChildProcess([program, "--version"]) { KeepsOutput = true }.RunAsync(InspectionTimeout, loop.Time, stop);
+        worker.Floating.NeedsVrrp2 = about is not null && VrrpPlan.NeedsVersion2(about.Errors + about.Output);
+    }, stop);
 
     /// <summary>Runs while the node is a member. keepalived goes on afterwards.</summary>
     internal Task RunAsync(CancellationToken stop) => work.ForeverAsync("following the floating address", async () =>
@@ -76,8 +100,9 @@ internal sealed class FloatingSupervisor : IDisposable
     /// <summary>After the member's end.</summary>
     internal async Task RemoveAsync()
     {
-        assigned = [];
+        assigned = new();
         await WithdrawAsync();
+        file.Forget();
         (assigned, isWithdrawn) = (null, false);
     }
 
@@ -90,39 +115,51 @@ internal sealed class FloatingSupervisor : IDisposable
     private async Task ReconcileAsync(CancellationToken stop)
     {
         using var heldLock = await changeLock.AcquireAsync(stop);
-        string[] stored = File.Exists(path) ? await File.ReadAllLinesAsync(path, stop) : [];
-        var texts = assigned ?? stored;
-        isActive |= texts.Count + stored.Length > 0 || elections.Any(election => election.Process.Configuration is not null);
+        var stored = file.Read();
+        var assignment = hasSession && assigned is { } live ? live : (assigned ?? stored) with { Claims = [] };
+        isActive |= assignment.Addresses.Count + stored.Addresses.Count > 0
+            || elections.Any(election => election.Process.Configuration is not null);
         if (!isActive)
             return;
-        ReadHost();
-        var subnets = texts.Select(text => AddressText.TryRead(text, out var address) ? FloatingSubnet.Find(address, host) : null)
-            .OfType<FloatingSubnet>().ToList();
+        var addresses = assignment.Addresses.Select(text => AddressText.TryRead(text, out var one) ? one : null)
+            .OfType<IPAddress>().ToList();
+        ReadHost(addresses);
+        var subnets = addresses.Select(address => FloatingSubnet.Find(address, host)).OfType<FloatingSubnet>().ToList();
         worker.Floating.Admit([.. subnets.Select(subnet => new VrrpGroup(subnet.Link.Name, VrrpPlan.Group(subnet.Address)))]);
 
         // A node that does not hear the holder would become a second one.
         var isVrrpBlocked = worker.Conditions.Current.Any(condition =>
             condition.Type == ConditionTypes.FirewallBlocks && condition.Subject.StartsWith(VrrpGroup.Protocol, StringComparison.Ordinal));
-        var usable = isWithdrawn || isVrrpBlocked ? [] : subnets.FindAll(subnet => subnet.Conflict is null);
+        var usable = HasStoppedServing() || isWithdrawn || isVrrpBlocked ? [] : subnets.FindAll(subnet => subnet.Conflict is null);
         await Task.WhenAll(elections.Select(
-            election => election.ReconcileAsync(usable.Find(subnet => IsOf(election, subnet.Address)), host, stop)));
+            election => election.ReconcileAsync(usable.Find(subnet => IsOf(election, subnet.Address)), assignment, host, stop)));
         Report(subnets);
 
         // Last, because a full disk must not keep the node from following the leader.
-        if (!texts.SequenceEqual(stored, StringComparer.Ordinal))
-            Store(texts);
-        isActive = texts.Count > 0;
+        file.Keep(assignment);
+        await InspectAsync(stop);
+        isActive = assignment.Addresses.Count > 0;
+    }
+
+    /// <summary>Without a leader, nobody else notices that the proxy fails. If it failed before, the leader had no choice.</summary>
+    private bool HasStoppedServing()
+    {
+        var serves = !worker.Conditions.Current.Any(condition => condition.StopsProxy());
+        hasServedInSession = hasSession ? serves : hasServedInSession;
+        return hasServedInSession && !serves;
     }
 
     private static bool IsOf(FloatingElection election, IPAddress address) => election.Process.Family == address.AddressFamily;
 
-    /// <summary>The links are many, so they are read only when the addresses have changed.</summary>
-    private void ReadHost()
+    /// <summary>The links are many, so they are read only when the addresses have changed, and the routes for a choice of links.</summary>
+    private void ReadHost(List<IPAddress> floating)
     {
         using var route = NetlinkSocket.Open(NetlinkFamily.Route);
-        var addresses = route.List(batch => batch.DumpAddresses(System.Net.Sockets.AddressFamily.Unspecified), RouteParsers.Address);
+        var addresses = route.List(batch => batch.DumpAddresses(AddressFamily.Unspecified), RouteParsers.Address);
         if (!addresses.SequenceEqual(host.Addresses))
             host = new(route.List(LinkMessages.DumpLinks, RouteParsers.Link), addresses, []);
+        if (floating.Exists(address => FloatingSubnet.ListAll(address, host).DistinctBy(subnet => subnet.Link.Index).Count() > 1))
+            host = host with { Routes = route.List(batch => batch.DumpRoutes(AddressFamily.Unspecified), RouteParsers.Route) };
     }
 
     private void Report(List<FloatingSubnet> subnets)
@@ -134,14 +171,5 @@ internal sealed class FloatingSupervisor : IDisposable
             let reason = subnet.Conflict ?? elections.First(election => IsOf(election, subnet.Address)).Failure
             where reason is not null
             select (subnet.Address.ToString(), $"this node cannot hold {subnet.Address}, because {reason}"));
-    }
-
-    private void Store(IReadOnlyList<string> texts)
-    {
-        if (texts.Count == 0)
-            File.Delete(path);
-        else
-            AtomicFile.Replace(path, Encoding.ASCII.GetBytes(string.Join('\n', texts)));
-        Linux.FileOps.SyncDirectory(Path.GetDirectoryName(path)!);
     }
 }

@@ -74,13 +74,22 @@ internal sealed class KeepalivedProcess(string execRoot, string instanceGroup, A
         }
     }
 
+    /// <summary>Changes the priority. A holder stays one.</summary>
+    internal void Reload(string configuration)
+    {
+        // Until its second process has written its pid, the signal would end it.
+        if (FindPid() is not { } pid || !File.Exists(PathOf("vrrp.pid")))
+            return;
+        AtomicFile.ReplaceUnsynced(PathOf("conf"), System.Text.Encoding.UTF8.GetBytes(configuration));
+        PidFd.Kill(pid, Signals.HangUp);
+    }
+
     /// <summary>A holder tells the standbys that it stops. One that was killed has left its address, which is removed here.</summary>
     internal async Task StopAsync()
     {
         if (Configuration is not { } configuration)
             return;
-        if (int.TryParse(KernelFile.ReadOrNull(PathOf("pid")), CultureInfo.InvariantCulture, out var pid)
-            && Group.Processes().Contains(pid))
+        if (FindPid() is { } pid)
         {
             PidFd.Kill(pid, Signals.Terminate);
             for (var began = time.GetTimestamp(); IsRunning && time.GetElapsedTime(began) < StopTimeout;)
@@ -109,6 +118,11 @@ internal sealed class KeepalivedProcess(string execRoot, string instanceGroup, A
         child?.Dispose();
         child = null;
     }
+
+    private int? FindPid() =>
+        int.TryParse(KernelFile.ReadOrNull(PathOf("pid")), CultureInfo.InvariantCulture, out var pid) && Group.Processes().Contains(pid)
+            ? pid
+            : null;
 
     private string PathOf(string extension) => Path.Combine(execRoot, FolderName, $"{Name}.{extension}");
 }

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Net;
 using System.Net.Sockets;
+using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Daemon.Floating;
 
@@ -10,6 +11,14 @@ namespace Orchestrator.Daemon.Floating;
 /// </summary>
 internal static class VrrpPlan
 {
+    private const uint OwnerPriority = 255;
+
+    /// <summary>Whether a keepalived needs version 2. Before 2.2.8, link-time optimisation breaks its checksums of version 3.</summary>
+    /// <param name="about">The output of <c>keepalived --version</c>, which has the compiler's flags.</param>
+    internal static bool NeedsVersion2(string about) => about.Split(' ') is [_, ['v', .. var number], ..]
+        && Version.TryParse(number, out var version) && version < new Version(2, 2, 8)
+        && (about.Contains("-flto", StringComparison.Ordinal) || about.Contains("enable-lto", StringComparison.Ordinal));
+
     /// <summary>
     /// Each floating address has a group or a router id of its own, and none has VRRP's usual group, so other clusters and routers take no
     /// notice. IANA has not assigned 224.0.0.151 to 250, and switches flood that block whatever IGMP says (RFC 4541, section 2.1.2).
@@ -34,15 +43,19 @@ internal static class VrrpPlan
     /// <c>nopreempt</c>, a node that returns would take it back and break the open connections. With <c>mcast_src_ip</c>, keepalived
     /// would keep it after the node has lost its own address.
     /// </remarks>
-    internal static string Configure(FloatingSubnet subnet)
+    /// <param name="claims">The node takes the address from any holder, as its owner does.</param>
+    internal static string Configure(FloatingSubnet subnet, FloatingAssignment assignment, bool claims = false)
     {
         var (address, own) = (subnet.Address, subnet.Own.Address);
+
+        // Version 2 has no IPv6, and only whole seconds.
+        var (version, interval) = assignment.UsesVersion2 && address.AddressFamily == AddressFamily.InterNetwork ? (2, "1") : (3, "0.75");
         var (family, marks) = address.AddressFamily == AddressFamily.InterNetwork
             ? (4, "32 brd 255.255.255.255")
             : (6, "128 preferred_lft 0");
         return FormattableString.Invariant($$"""
             global_defs {
-                vrrp_version 3
+                vrrp_version {{version}}
                 vrrp_mcast_group{{family}} {{Group(address)}}
                 vrrp_priority -20
                 vrrp_no_swap
@@ -50,9 +63,9 @@ internal static class VrrpPlan
             vrrp_instance floating {
                 interface "{{subnet.Link.Name}}"
                 virtual_router_id {{RouterId(address)}}
-                priority {{Priority(own)}}
-                nopreempt
-                advert_int 0.75
+                priority {{(claims ? OwnerPriority : Priority(own))}}
+                {{(claims ? "preempt" : "nopreempt")}}
+                advert_int {{interval}}
                 higher_prio_send_advert true
                 garp_master_delay 1
                 garp_lower_prio_delay 1

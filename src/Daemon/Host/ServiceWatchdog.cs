@@ -16,13 +16,13 @@ namespace Orchestrator.Daemon.Host;
 internal static class ServiceWatchdog
 {
     /// <summary>
-    /// The interval between notifications: half the time after which the service manager gives up. Null if it expects none from this
-    /// process.
+    /// The interval between notifications: a quarter of the time after which the service manager gives up, so that one failed
+    /// probe ends nothing. Null if it expects none from this process.
     /// </summary>
     internal static TimeSpan? Interval(string? microseconds, string? processId, int self) =>
         long.TryParse(microseconds, NumberStyles.None, CultureInfo.InvariantCulture, out var limit) && limit > 0
         && (string.IsNullOrEmpty(processId) || processId == self.ToString(CultureInfo.InvariantCulture))
-            ? TimeSpan.FromMicroseconds(limit / 2.0)
+            ? TimeSpan.FromMicroseconds(limit / 4.0)
             : null;
 
     /// <param name="probe">Checks whether the daemon responds now. Each call may take until the next one is due.</param>

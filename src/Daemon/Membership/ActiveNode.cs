@@ -56,7 +56,10 @@ internal sealed class ActiveNode : IAsyncDisposable
         Boot = HostBoot.Open(files, Identity, parts.Options.ExecRoot);
         Credentials = new(credentials);
         Engines = new(new(Credentials, parts.Time), leaving.Token);
-        Managers = new(Identity, Credentials, parts.Local, OnAssignments, parts.Time);
+        Managers = new(Identity, Credentials, parts.Local, OnAssignments, parts.Time)
+        {
+            OnSessionEnd = parts.Floating.EndSession, OnDisowned = parts.Floating.Revoke,
+        };
         Manager = new(parts, Identity, Managers, Engines, stop => renewal!.RenewAsync(stop))
         {
             HasValidCertificate = () => Credentials.Current.IsValidAt(parts.Time.GetUtcNow()),
@@ -144,6 +147,7 @@ internal sealed class ActiveNode : IAsyncDisposable
         DiscoveryRpc.Map(services.Rpc, discovery.Search.Respond);
         await UseAddressAsync(services, stop);
         parts.Worker.Images.UseNodes(Managers.ToNode);
+        await parts.Floating.InspectAsync(stop);
         loops.Start("agent", RunAgentAsync, LoopFailurePolicy.Restart);
         loops.Start("dial-back", CreateDialBack().RunAsync, LoopFailurePolicy.Restart);
         var addresses = new AddressWatch(Identity, new(parts.Time, log));

@@ -1,6 +1,7 @@
 using Orchestrator.Daemon.Discovery;
 using Orchestrator.Daemon.Identity;
 using Orchestrator.Daemon.Roles;
+using Orchestrator.Manager.Backups.State;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
@@ -21,7 +22,14 @@ internal sealed class ManagerDiscovery
     {
         (this.identity, this.managers, this.manager, peers) = (identity, managers, manager, identity.Current.Peers);
         Link = new(() => identity.Current, services);
-        Search = new(View, new DiscoveryNetwork(credentials, Link, services.Time), managers.Found, managers.SearchDue, services);
+        Search = new(View, new DiscoveryNetwork(credentials, Link, services.Time), managers.Found, managers.SearchDue, services)
+        {
+            Follow = successor =>
+            {
+                managers.Dispatcher.SetManagers([successor]);
+                managers.Dispatcher.EndSession("another node has taken over");
+            },
+        };
     }
 
     internal LinkQuery Link { get; }
@@ -50,13 +58,16 @@ internal sealed class ManagerDiscovery
     private SearchView View()
     {
         var own = identity.Current;
-        var others = manager.Host?.Cluster.Current.Nodes.Values.Where(node => node.Id != own.NodeId) ?? [];
+        var state = manager.Host?.Cluster.Current;
+        var others = state?.Nodes.Values.Where(node => node.Id != own.NodeId && PauseSteps.MayCall(state, node)) ?? [];
         var known = managers.Known.Concat(manager.Host?.ListManagers() ?? []).Where(peer => !own.IsSelf(peer));
         return new(own, managers.Dispatcher.Leader is not null, [.. known.DistinctBy(peer => (peer.NodeId, peer.Member))])
         {
             Spread = managers.Dispatcher.Spread,
             Nodes = Addresses(others),
-            SilentNodes = Addresses(others.Where(node => node.Status is { State: NodeState.Down, SilentSince: not null })),
+            Predecessors = state?.Swarm?.Predecessors ?? [],
+            SilentNodes = Addresses(
+                others.Where(node => node.Status is { State: NodeState.Unknown } or { State: NodeState.Down, SilentSince: not null })),
         };
 
         static IEnumerable<string> Addresses(IEnumerable<Node> nodes) => nodes.Select(node => node.ClusterAddr).OfType<string>();

@@ -52,7 +52,12 @@ internal sealed class ManagerLinks : IDisposable
                 heard(message);
                 EndOutdatedSession();
             },
-            OnEnd = SearchDue.Set,
+            OnEnd = () =>
+            {
+                SearchDue.Set();
+                OnSessionEnd?.Invoke();
+            },
+            OnDisowned = () => OnDisowned?.Invoke(),
             Locate = peer => peer.NodeId == identity.Current.NodeId
                 ? peer with { Address = identity.Current.ClusterAddr }
                 : Found.Locate(peer) ?? peer,
@@ -64,6 +69,11 @@ internal sealed class ManagerLinks : IDisposable
 
     /// <summary>The agent's session with the leading manager.</summary>
     internal ClusterDispatcher Dispatcher { get; }
+
+    internal Action? OnSessionEnd { get; init; }
+
+    /// <inheritdoc cref="ClusterDispatcherOptions.OnDisowned"/>
+    internal Action? OnDisowned { get; init; }
 
     internal FoundManagers Found { get; }
 

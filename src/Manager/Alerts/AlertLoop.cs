@@ -33,5 +33,5 @@ internal sealed class AlertLoop(LeaderContext leader, ProblemFinder finder)
     internal static TimeSpan Interval(ClusterState state) =>
         state.Swarm?.Spec.Notifications?.After / 6 is { } part && part < MaxInterval ? part : MaxInterval;
 
-    internal static bool IsOn(ClusterState state) => state.Swarm?.Spec.Notifications is not null;
+    internal static bool IsOn(ClusterState state) => state.Swarm is { Spec.Notifications: not null, IsPaused: false };
 }

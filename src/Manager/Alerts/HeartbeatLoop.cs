@@ -23,6 +23,7 @@ internal sealed class HeartbeatLoop(LeaderContext leader, WebhookSender sender)
 
     internal async Task RunAsync(CancellationToken stop)
     {
+        await leader.WaitUntilResumedAsync(stop);
         await using var workers = new KeyedWorkers<WebhookReceiver>(stop);
         for (var state = leader.Cluster.Current; ; state = await leader.Cluster.NewerThanAsync(state, StateParts.Members, stop))
             await workers.KeepOnlyAsync(state.Swarm?.Spec.Notifications?.Heartbeat is { } monitor ? [monitor] : [], CallAsync);

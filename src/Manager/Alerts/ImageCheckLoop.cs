@@ -7,10 +7,11 @@ namespace Orchestrator.Manager.Alerts;
 /// <summary>While this manager leads, looks up the services' tags once a day, if the operator has switched that on.</summary>
 internal sealed class ImageCheckLoop(LeaderContext leader, LookUpDigest lookUp)
 {
-    internal Task RunAsync(CancellationToken stop)
+    internal async Task RunAsync(CancellationToken stop)
     {
+        await leader.WaitUntilResumedAsync(stop);
         var finder = new OutdatedFinder(lookUp, leader.Time);
-        return new LeaderLoop("the check of images", StateParts.Members, leader).RunStepsAsync(StepAsync, stop);
+        await new LeaderLoop("the check of images", StateParts.Members, leader).RunStepsAsync(StepAsync, stop);
 
         async ValueTask<Decision?> StepAsync(ClusterState state, DateTimeOffset now)
         {

@@ -64,7 +64,7 @@ internal sealed class LeaderLossLoop(
     }
 
     private Task SendAsync(ClusterState state, string status, Notification content, CancellationToken stop) =>
-        Task.WhenAll((state.Swarm?.Spec.Notifications?.Receivers ?? []).Select(async receiver =>
+        Task.WhenAll((AlertLoop.IsOn(state) ? state.Swarm!.Spec.Notifications!.Receivers : []).Select(async receiver =>
         {
             var id = FormattableString.Invariant($"{status}-{content.At.ToUnixTimeMilliseconds()}");
             if (await sender.SendAsync(receiver, WebhookMessage.Create(state, id, content), MaxRetries, _ => { }, stop) is { } failure)

@@ -60,7 +60,7 @@ internal static class ProblemRecordPlan
     private static bool MayBeFoundAgain(ClusterState state, ProblemRecord record) =>
         record is { IsAcknowledged: true, Problem: { Kind: ProblemSubject.Volume, Type.IsEvent: true, Since: { } since } past }
         && state.ProblemRecords.Count < ProblemRecord.MaxCount / 2 && state.Volumes.TryGetValue(past.SubjectId, out var volume)
-        && VolumeProblems.List(state, volume, since).Exists(found => found.Key == record.Key);
+        && VolumeProblems.List(state, volume, since).Exists(found => found.Key == record.Key && record.IsAbout(found));
 
     private static bool IsNewFailover(ProblemReport report, ClusterProblem problem) =>
         problem.Type == ProblemTypes.NodeFailedOver && report.State.ProblemRecords.GetValueOrDefault(problem.Key)?.IsAbout(problem) != true;

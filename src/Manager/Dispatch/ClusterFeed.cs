@@ -3,7 +3,6 @@ using Orchestrator.Manager.State.Floating;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.Users.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Networking;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Dispatch;
@@ -14,7 +13,7 @@ internal sealed class ClusterFeed(DispatchState dispatch, NodeId node)
     private IReadOnlyList<ManagerPeer> managers = [];
     private NodeRole? role;
     private string? roots;
-    private IReadOnlyList<string> floating = [];
+    private FloatingAssignment floating = new();
     private BTreeMap<NodeId, Revocation> revocations = BTreeMap<NodeId, Revocation>.Empty;
     private RegistrySetup? registry;
     private BTreeMap<string, StoredUser>? users;
@@ -45,10 +44,10 @@ internal sealed class ClusterFeed(DispatchState dispatch, NodeId node)
             : next;
     }
 
-    private FloatingConfig? CompareFloating(ClusterState state)
+    private FloatingAssignment? CompareFloating(ClusterState state)
     {
-        (var sent, floating) = (floating, FloatingNodes.ListAllowed(state, node));
-        return sent.SequenceEqual(floating, StringComparer.Ordinal) ? null : new() { Addresses = floating };
+        (var sent, floating) = (floating, FloatingNodes.Assign(state, node));
+        return sent.IsSameAs(floating) ? null : floating;
     }
 
     private RegistryChanges? CompareRegistry(ClusterState state)

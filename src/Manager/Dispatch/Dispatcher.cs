@@ -42,7 +42,7 @@ internal sealed class Dispatcher : IDispatcher
     private readonly VolumeReportWriter volumeReports;
     private readonly VolumeLeases leases;
     private readonly HeartbeatMonitor watch;
-    private readonly RepositoryLease repositoryLock = new();
+    private readonly RepositoryLease repositoryLock;
     private readonly AsyncSignal elected = new();
 
     /// <summary>The loop of the present term, or of the last one. It is set before the term's first session opens.</summary>
@@ -58,7 +58,7 @@ internal sealed class Dispatcher : IDispatcher
         registration = new(cluster, sessions, time);
         reports = new(cluster, sessions.NotLeading, time, log);
         volumeReports = new(cluster, sessions.NotLeading, time);
-        leases = new(cluster, time);
+        (leases, repositoryLock) = (new(cluster, time), new(cluster, time));
         watch = new(cluster, sessions, options, time, log);
     }
 
@@ -202,11 +202,20 @@ internal sealed class Dispatcher : IDispatcher
         return Task.FromResult(AttachedPlan.Find(cluster.Current, request.NodeId, request.Reference));
     }
 
-    public Task<RepositoryLockReply> LockRepositoriesAsync(RepositoryLockRequest request, CancellationToken stop) =>
-        Task.FromResult(new RepositoryLockReply(repositoryLock.Apply(request, time.GetElapsedTime(0)))
+    public async Task<RepositoryLockReply> LockRepositoriesAsync(RepositoryLockRequest request, CancellationToken stop)
+    {
+        try
         {
-            WasUsed = request.Repository is { } repository && BackupSources.WasUsed(cluster.Current, repository, request.NodeId),
-        });
+            return new(await repositoryLock.ApplyAsync(request, stop))
+            {
+                WasUsed = request.Repository is { } repository && BackupSources.WasUsed(cluster.Current, repository, request.NodeId),
+            };
+        }
+        catch (ClusterUnavailableException failure)
+        {
+            throw new RpcException(RpcStatus.Unavailable, failure.Message, failure);
+        }
+    }
 
     /// <summary>Stores the containers that are manually attached to the cluster's networks, and returns their addresses.</summary>
     public async Task<AttachReply> AttachAsync(AttachRequest request, CancellationToken stop)

@@ -108,7 +108,8 @@ internal sealed class ServiceOrchestrator(WorkQueue queue, DateTimeOffset now, I
         var schedule = ScheduleOptions.Effective(context.Service.Spec);
         var runs = JobRunPlan.Plan(context, work.Job, schedule);
         queue.AddAt(runs.WakeAt, new ServiceKey(work.Id));
-        if (runs.Commands.Count > 0 || schedule is null || context.Service is { ScheduleStatus.IsPaused: true } or { IsStopped: true })
+        var isPaused = context.State.IsPaused || context.Service is { ScheduleStatus.IsPaused: true } or { IsStopped: true };
+        if (runs.Commands.Count > 0 || schedule is null || isPaused)
             return runs.Commands;
         var times = JobSchedulePlan.Plan(context, schedule);
         queue.AddAtHostTime(times.WakeAt, new ServiceKey(work.Id));

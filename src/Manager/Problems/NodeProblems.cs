@@ -1,4 +1,5 @@
 using Orchestrator.Manager.Disks.State;
+using Orchestrator.Manager.SharedFolders.State;
 using Orchestrator.Manager.Standbys.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Nodes;
@@ -36,6 +37,7 @@ internal static class NodeProblems
             if (FindAbsence(node, view, now) is { } absence)
                 problems.Add(SilenceCauses.AddToAbsence(absence, state, view, node, now));
             var conditions = node.Status.Conditions.Where(condition => !PortProblems.IsAboutToEnd(state, node, condition))
+                .Where(condition => !SharedFolderProblems.IsServerAway(state, condition))
                 .Select(condition => WithDiskUsers(node, From(ProblemSubject.For(node), condition)))
                 .Select(problem => WithMove(state, node, WithPromotion(state, node, problem)));
             if (node.Status.State == NodeState.Down)

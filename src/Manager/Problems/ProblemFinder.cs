@@ -106,7 +106,8 @@ public sealed class ProblemFinder(Func<ClusterState> current, Func<ManagersView>
         List<ClusterProblem> found =
         [
             .. NodeProblems.List(state, managers(), now, unknown),
-            .. state.Swarm?.Spec.Floating is null ? [] : FloatingProblems.List(state, managers(), unknown),
+            .. state.IsPaused ? [ProblemTypes.ClusterPaused.On(new(ProblemSubject.Cluster, "", "cluster"))] : Array.Empty<ClusterProblem>(),
+            .. state.Swarm is not { Spec.Floating: not null, IsPaused: false } ? [] : FloatingProblems.List(state, managers(), unknown),
             .. FindSharedPassword(state) is { } sharer
                 ? [ProblemTypes.BackupPasswordShared.On(new(ProblemSubject.Cluster, "", "backups"), ("user", sharer))]
                 : Array.Empty<ClusterProblem>(),

@@ -4,6 +4,7 @@ using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.SharedFolders;
 
 namespace Orchestrator.Manager.Problems;
 
@@ -113,9 +114,10 @@ internal sealed class ResourceIds(ClusterState state)
         return ListUsedNodes(service).Where(node => !(isAboutTraffic && WasLostLongBefore(node, problem)));
     }
 
-    /// <summary>Those of the slots that have the problem.</summary>
+    /// <summary>Those of the slots that have the problem, and the service's shared folders.</summary>
     private IEnumerable<string> ListVolumes(Service service, ClusterProblem problem) => state.VolumeIndex.UsedBy(service.Id)
-        .Where(name => ListTasks(problem).Exists(task => state.VolumeIndex.IsUsedBy(name, service.Id, task.Slot)));
+        .Where(name => ListTasks(problem).Exists(task => state.VolumeIndex.IsUsedBy(name, service.Id, task.Slot)))
+        .Union(SharedFolderMounts.Names(service.Spec.TaskTemplate).Where(state.Volumes.ContainsKey), StringComparer.Ordinal);
 
     private bool WasLostLongBefore(NodeId node, ClusterProblem problem) =>
         state.Nodes.GetValueOrDefault(node)?.Status.SilentSince < problem.Since - RecentLoss;

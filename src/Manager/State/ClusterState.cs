@@ -50,6 +50,9 @@ public sealed record ClusterState
     /// </summary>
     internal DateTimeOffset CountedFrom(DateTimeOffset stored) => stored > LeadsSince ? stored : LeadsSince;
 
+    /// <inheritdoc cref="Swarm.IsPaused"/>
+    public bool IsPaused => Swarm?.IsPaused == true;
+
     public Swarm? Swarm { get; init => (field, RouteIndex) = (value, RouteIndex.With(value?.Spec.Proxy, Services)); }
 
     /// <summary>

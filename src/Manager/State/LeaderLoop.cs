@@ -5,7 +5,15 @@ using Orchestrator.Shared.Hosting;
 namespace Orchestrator.Manager.State;
 
 /// <summary>The dependencies of a <see cref="LeaderLoop"/> and of its plan.</summary>
-internal sealed record LeaderContext(Cluster Cluster, TimeProvider Time, ILogger Log);
+internal sealed record LeaderContext(Cluster Cluster, TimeProvider Time, ILogger Log)
+{
+    /// <summary>Completes when the cluster is not paused. A loop that acts on anything outside the cluster begins with it.</summary>
+    internal async Task WaitUntilResumedAsync(CancellationToken stop)
+    {
+        for (var state = Cluster.Current; state.IsPaused;)
+            state = await Cluster.NewerThanAsync(state, StateParts.Members, stop);
+    }
+}
 
 /// <summary>
 /// Runs a plan while this manager leads: proposes each of its commands as an entry, and asks it again. Without commands the loop sleeps

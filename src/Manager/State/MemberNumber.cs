@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.State;
 
@@ -26,6 +27,8 @@ public static class MemberNumber
         while (number == 0);
         return number;
     }
+
+    public static ulong Of(ManagerPeer manager) => For(manager.NodeId, manager.Member).Value;
 
     /// <param name="drawn">Null for a manager whose journal was created before numbers were drawn: its number is derived from its node's
     /// id.</param>

@@ -22,7 +22,7 @@ internal static class LatestSnapshot
         var chosen = histories.Find(history => history.Last == newestOwn)
             ?? histories.Find(history => history.Last.Source == own?.Source) ?? histories[0];
         var others = histories.FindAll(history => history != chosen);
-        if (chosen.IsProvisional && others.Find(other => other.First.Order < chosen.First.Order) is { } earlier)
+        if (chosen.IsProvisional && others.Find(other => HasEarlierData(other, chosen)) is { } earlier)
             return Refuse("its data has begun empty less than 7 days before its last backup", chosen, earlier);
         var isCertain = own is { IsLive: true } && own.History == chosen.Last.History;
         if (!isCertain && others.Find(other => IsRival(chosen, other, own?.Source)) is { } rival)
@@ -40,6 +40,8 @@ internal static class LatestSnapshot
     private static bool IsRival(History chosen, History other, string? source) => other.Last.Source == chosen.Last.Source
         ? other.Last.Order > chosen.Last.Order || (other.Start < chosen.Start && other.Last.Time > chosen.Start)
         : chosen.Last.Source != source && other.Last.Order > chosen.First.Order;
+
+    private static bool HasEarlierData(History other, History chosen) => other.First.Order < chosen.First.Order && !other.Last.IsEmpty;
 
     private static SnapshotChoice Refuse(string reason, History first, History second) =>
         new(null, $"{reason}, so name one of these snapshots: {first.Describe()}, or {second.Describe()}");

@@ -20,9 +20,21 @@ public sealed record StackBackup(
 /// </summary>
 public static class StackBackupPlan
 {
-    /// <summary>The newest backup that has missed no volume, or else the newest one.</summary>
+    /// <summary>
+    /// The newest backup that has missed no volume, if that is the last one or the one before it. Otherwise the last one, so that a volume
+    /// without recent snapshots never takes the others back with it.
+    /// </summary>
     /// <param name="volumes">At least one.</param>
     public static StackBackup FindLatest(IReadOnlyList<SavedVolume> volumes)
+    {
+        if (FindComplete(volumes) is { } complete && volumes.All(volume => CountLater(volume, complete) <= 1))
+            return complete;
+        var newest = volumes.MaxBy(volume => volume.Snapshots[^1].Order)!;
+        return Find(volumes, newest.Name, newest.Snapshots[^1]);
+    }
+
+    /// <summary>The newest backup that has missed no volume, however old it is; null if there is none.</summary>
+    public static StackBackup? FindComplete(IReadOnlyList<SavedVolume> volumes)
     {
         // A backup after the last snapshot of any volume is under way, or has failed for that volume.
         var end = volumes.Min(volume => volume.Snapshots[^1].Order);
@@ -31,7 +43,7 @@ public static class StackBackupPlan
                       where snapshot.Order <= end
                       orderby snapshot.Order descending
                       select Find(volumes, volume.Name, snapshot);
-        return backups.FirstOrDefault(backup => backup.Missing.Count == 0) ?? backups.First();
+        return backups.FirstOrDefault(backup => backup.Missing.Count == 0);
     }
 
     /// <summary>The backup to which a snapshot of the volume <paramref name="name"/> belongs.</summary>
@@ -79,11 +91,16 @@ public static class StackBackupPlan
     /// <summary>A sentence about the volumes that have newer snapshots than the latest backup; null if none has.</summary>
     public static string? DescribeNewer(StackBackup latest, IReadOnlyList<SavedVolume> volumes)
     {
-        var names = volumes.ToLookup(volume => volume.Snapshots[^1] != latest.Snapshots[volume.Name], volume => volume.Name);
-        return names[true].Any()
-            ? $"newer snapshots of {string.Join(", ", names[true])} were passed over, because not all volumes were saved with them"
+        var newer = volumes.Where(volume => volume.Snapshots[^1] != latest.Snapshots[volume.Name])
+            .Select(volume => $"{volume.Name} ({SnapshotChoice.Describe(volume.Snapshots[^1])})").ToList();
+        return newer.Count > 0
+            ? $"newer snapshots of {string.Join(", ", newer)} were passed over, because not all volumes were saved with them"
             : null;
     }
+
+    /// <summary>The volume's later backups. A request for that volume alone is no backup of the stack.</summary>
+    private static int CountLater(SavedVolume volume, StackBackup backup) => volume.Snapshots
+        .Where(one => one is not { IsRequested: true, Set: null }).Count(one => one.Order > backup.Snapshots[volume.Name].Order);
 
     private static BackupSnapshot Match(SavedVolume volume, BackupSnapshot anchor) =>
         volume.Snapshots.LastOrDefault(one => AreOfOneSet(one, anchor)) ?? volume.Snapshots.MinBy(one => Distance(one, anchor))!;

@@ -1,3 +1,5 @@
+using Orchestrator.Shared.Routes;
+
 namespace Orchestrator.Shared.Model;
 
 /// <summary>A fault of a node that lasts until the node or its operator repairs it. Not in Docker's API.</summary>
@@ -22,6 +24,9 @@ public sealed record NodeCondition
 
     /// <summary>Whether it says that the disk with one of the <see cref="DiskUses"/> has failed.</summary>
     public bool IsFailureOf(string use) => Type == ConditionTypes.DiskFailed && Subject.Contains(use, StringComparison.Ordinal);
+
+    /// <summary>Whether it says that the node's proxy serves no route.</summary>
+    public bool StopsProxy() => Type == ConditionTypes.ProxyFailing && Subject is not (ProxySubjects.Routes or ProxySubjects.Upgrade);
 }
 
 /// <summary>The things that a node keeps on a disk. Usually one disk has them all.</summary>

@@ -141,6 +141,9 @@ public sealed record NodeDescription
     /// <summary>Those that the node holds, or is a standby for. Not in Docker's API.</summary>
     public IReadOnlyList<Networking.NodeFloatingAddress> FloatingAddresses { get; init => field = value ?? []; } = [];
 
+    /// <summary>True if the node's keepalived has wrong checksums in version 3 of VRRP; else null. Not in Docker's API.</summary>
+    public bool? NeedsVrrp2 { get; init; }
+
     /// <summary>True if other nodes cannot connect to the node's address, as behind NAT; else null. Not in Docker's API.</summary>
     [JsonPropertyName("CallsOut")] public bool? IsBehindNat { get; init; }
 

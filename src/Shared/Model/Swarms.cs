@@ -28,12 +28,26 @@ public sealed record Swarm
     /// <summary>The time of its last restore from a backup. Not in the Engine API.</summary>
     public DateTimeOffset? RestoredAt { get; init; }
 
+    /// <summary>
+    /// It was restored, and acts on nothing outside until <c>swarm resume</c>, because its original may still run. Not in the Engine API.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsPaused { get; init; }
+
+    /// <summary>The member numbers of the last managers from which a worker has taken over. Not in the Engine API.</summary>
+    public IReadOnlyList<ulong>? Predecessors { get; init; }
+
+    /// <summary>Set while a backup creates its repository. Not in the Engine API.</summary>
+    public RepositoryCreator? RepositoryCreator { get; init; }
+
     /// <summary>Filled in for API responses, never stored with the cluster.</summary>
     [JsonPropertyName("TLSInfo")] public TlsInfo? TlsInfo { get; init; }
 
     /// <summary>Filled in for <c>GET /swarm</c> only.</summary>
     public SwarmJoinTokens? JoinTokens { get; init; }
 }
+
+/// <summary>The backup that has the right to create repositories, and the leader's time at which it got that right.</summary>
+public sealed record RepositoryCreator(string Holder, DateTimeOffset Since);
 
 /// <summary>The tokens that hosts need to join.</summary>
 public sealed record SwarmJoinTokens

@@ -171,7 +171,7 @@ public sealed class ClusterDispatcher : IDispatcher, IDisposable
         SessionRequest request, IReadOnlyList<ManagerPeer> candidates, TimeSpan spread, CancellationToken stop)
     {
         var timeout = options.Timeout + spread;
-        var began = options.Time.GetTimestamp();
+        var (began, known) = (options.Time.GetTimestamp(), managers);
         var retry = options.RetryBackoff with
         {
             Max = options.RetryBackoff.Max + (spread / 5), First = options.RetryBackoff.First + (spread / 10),
@@ -187,7 +187,8 @@ public sealed class ClusterDispatcher : IDispatcher, IDisposable
             {
                 stop.ThrowIfCancellationRequested();
                 var (now, end) = (Now(), asked.Exists(IsAccepted) ? timeout + HandshakeTime : timeout);
-                if (now >= end || HasFoundElsewhere(candidates))
+                var isOutdated = !ReferenceEquals(known, managers) || HasFoundElsewhere(candidates);
+                if (now >= end || isOutdated)
                     throw None(asked, reasons);
                 if (elections.Take() is { } elected)
                     Prefer(elected);
@@ -208,6 +209,8 @@ public sealed class ClusterDispatcher : IDispatcher, IDisposable
                     if (await done.EndAsync() is not { } failure)
                         return found = done;
                     await done.DisposeAsync();
+                    if (failure.Status is RpcStatus.NotFound or RpcStatus.PermissionDenied)
+                        options.OnDisowned();
                     if (failure.Status is RpcStatus.Unauthenticated)
                         Drop(done.Peer.Address); // the node may have renewed its certificate since it opened the connection
                     if (failure.Status is RpcStatus.NotFound or RpcStatus.PermissionDenied or RpcStatus.Unauthenticated

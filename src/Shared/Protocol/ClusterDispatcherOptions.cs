@@ -27,6 +27,9 @@ public sealed record ClusterDispatcherOptions
     /// <summary>Called when a session has ended.</summary>
     public Action OnEnd { get; init; } = () => { };
 
+    /// <summary>Called whenever a manager says that this node is no member.</summary>
+    public Action OnDisowned { get; init; } = () => { };
+
     /// <summary>Returns the manager with the address at which it was found, if that is not the listed one.</summary>
     public Func<ManagerPeer, ManagerPeer> Locate { get; init; } = peer => peer;
 

@@ -13,6 +13,9 @@ public sealed record NodeContact(string Address)
 
     /// <summary>The managers as this node knows them.</summary>
     public IReadOnlyList<ManagerPeer> Managers { get; init => field = value ?? []; } = [];
+
+    /// <summary>From a manager: see <see cref="Swarm.Predecessors"/>.</summary>
+    public IReadOnlyList<ulong> Predecessors { get; init => field = value ?? []; } = [];
 }
 
 /// <summary>Client and server of the gRPC service by which nodes find managers that have new addresses.</summary>

@@ -117,7 +117,7 @@ public sealed record Assignments : IWritesEmpty
     /// </summary>
     public string? TrustedRoots { get; init; }
     /// <summary>The floating addresses that the node may hold; null: unchanged, or none in a complete message.</summary>
-    public Model.Networking.FloatingConfig? Floating { get; init; }
+    public FloatingAssignment? Floating { get; init; }
     /// <summary>The cluster's registry; null: unchanged.</summary>
     public RegistryTable? Registry { get; init; }
     /// <summary>All volumes in which the node has a role; null: unchanged.</summary>

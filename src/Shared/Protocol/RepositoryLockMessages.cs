@@ -5,6 +5,9 @@ namespace Orchestrator.Shared.Protocol;
 /// <summary>Asks the leader for the right to create repositories for backups, which one holder has at a time.</summary>
 public sealed record RepositoryLockRequest
 {
+    /// <summary>The lock of a node that has died ends after this time. A holder has ended its work well before.</summary>
+    public static readonly TimeSpan Duration = TimeSpan.FromMinutes(2);
+
     public required NodeId NodeId { get; init; }
 
     /// <summary>Tells apart the backups of one node.</summary>

@@ -24,6 +24,9 @@ public sealed record VolumeAssignment
     /// <summary>For the node that downloads <see cref="OwnedVolume.Restore"/>: its repository. The secrets stay in memory.</summary>
     public BackupAccess? RestoreAccess { get; init; }
 
+    /// <summary>For the primary of a shared folder: the folder belongs to a preview, so it stops growing at the disk's floor.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsOfPreview { get; init; }
+
     /// <summary>For the primary of a volume with backups: the stack's databases that a backup takes before it.</summary>
     public IReadOnlyList<DatabaseBackup>? EarlierBackups { get; init; }
 }
@@ -55,6 +58,12 @@ public sealed record VolumeReport : IWritesEmpty
 
     /// <summary>From the node of a restore: the record's restore with the result of its download.</summary>
     public VolumeRestore? Restore { get; init; }
+
+    /// <summary>From the node of a restore, while it downloads.</summary>
+    public DownloadProgress? Download { get; init; }
+
+    /// <summary>From a former primary.</summary>
+    public LateWrites? LateWrites { get; init; }
 
     /// <summary>From the primary: an operator has removed the volume there. The record ends, or an empty epoch begins.</summary>
     public bool IsRemoved { get; init; }

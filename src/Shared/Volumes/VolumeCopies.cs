@@ -62,8 +62,10 @@ public static class VolumeCopies
 
     /// <summary>
     /// After a failover: the end of the span of missing writes. A primary that has lost only the leader goes on under its standbys' lease,
-    /// so it can write after the leader's decision.
+    /// so it can write after the leader's decision. A replaced manager gives itself a lease, and reports its last write when it is back.
     /// </summary>
     public static DateTimeOffset? MissingUntil(this OwnedVolume volume) =>
-        volume.Status.TakenOverAt > volume.Origin.FencedAt ? volume.Status.TakenOverAt : volume.Origin.FencedAt;
+        volume.Origin.FencedAt is null
+            ? null
+            : new[] { volume.Origin.FencedAt, volume.Status.TakenOverAt, volume.Origin.LateWrites?.Until }.Max();
 }

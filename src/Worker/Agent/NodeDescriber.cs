@@ -33,6 +33,8 @@ internal sealed class NodeDescriber(AgentOptions options, TimeProvider time, ILo
                 known = known with { Engine = known.Engine with { Labels = labels } };
             if (options.FloatingAddresses?.Invoke() is { } floating && !floating.SequenceEqual(known.FloatingAddresses))
                 known = known with { FloatingAddresses = floating };
+            if (options.NeedsVrrp2?.Invoke() is { } needsVrrp2 && needsVrrp2 != (known.NeedsVrrp2 == true))
+                known = known with { NeedsVrrp2 = needsVrrp2 ? true : null };
             if (options.TunnelKey?.Value is { } key && key != known.TunnelKey)
                 known = known with { TunnelKey = key };
             if (options.WireGuard?.AddTo(known) is { } reported && !ReferenceEquals(reported, known))

@@ -1,6 +1,7 @@
 using System.Collections.Frozen;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Linux;
+using Orchestrator.Runtime.Disks;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
@@ -21,6 +22,7 @@ public sealed class DiskQuotaLoop(WorkerHost host, string dataRoot, TimeProvider
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
     private IReadOnlyDictionary<string, long> baselines = FrozenDictionary<string, long>.Empty;
+    private IReadOnlyList<string> disks = [];
     private long headroom, lastFree;
     private bool isFilling;
 
@@ -40,11 +42,13 @@ public sealed class DiskQuotaLoop(WorkerHost host, string dataRoot, TimeProvider
 
     private async Task RunOnceAsync(IReadOnlyList<DiskQuota> quotas, CancellationToken stop)
     {
-        isIdle = false;
+        (isIdle, disks) = (false, DataDisks.List(dataRoot));
         var (began, free) = (time.GetTimestamp(), ReadFreeBytes());
         var (volumes, containers) = await Task.Run(() => DiskQuotaMeter.Measure(host, dataRoot, quotas, stop), stop);
         var duration = time.GetElapsedTime(began);
-        await ApplyAsync(DiskQuotaPlan.Plan(quotas, volumes, containers, baselines), stop);
+        var step = DiskQuotaPlan.Plan(quotas, volumes, containers, baselines);
+        HoldFolders(step, volumes);
+        await ApplyAsync(step, stop);
         if (quotas.Count == 0)
         {
             isIdle = true;
@@ -66,16 +70,16 @@ public sealed class DiskQuotaLoop(WorkerHost host, string dataRoot, TimeProvider
     private async Task ApplyAsync(DiskQuotaStep step, CancellationToken stop)
     {
         (baselines, headroom, host.DiskQuotas.Refusals) = (step.Baselines, step.Headroom, step.Refusals);
-        foreach (var writer in step.Paused.Where(one => !one.IsPaused))
+        foreach (var writer in step.Paused.Where(one => one is { IsPaused: false, IsFolder: false }))
         {
-            if (await TryAsync(() => host.Containers.PauseForQuotaAsync(writer.Id, stop)))
+            if (await host.Containers.Pauses.TryPauseAsync(writer.Id, PauseCause.Quota, stop))
                 log.PausedForQuota(writer.Id, writer.Service);
         }
 
         var marked = host.Containers.Snapshots().Where(one => one is { IsRunning: true, State.PausedForQuota: true });
         foreach (var id in marked.Select(one => one.Id).Except(step.Paused.Select(one => one.Id), StringComparer.Ordinal))
         {
-            if (await TryAsync(() => host.Containers.ResumeForQuotaAsync(id, stop)))
+            if (await host.Containers.Pauses.TryResumeAsync(id, PauseCause.Quota, stop))
                 log.ResumedForQuota(id);
         }
 
@@ -84,21 +88,12 @@ public sealed class DiskQuotaLoop(WorkerHost host, string dataRoot, TimeProvider
             host.DiskQuotas.Report = step.Report;
     }
 
-    /// <summary>False if the container has ended, or a person has paused it, since it was measured.</summary>
-    private static async Task<bool> TryAsync(Func<Task> call)
+    private void HoldFolders(DiskQuotaStep step, List<QuotaVolume> volumes)
     {
-        try
-        {
-            await call();
-            return true;
-        }
-        catch (Exception changed) when (changed is ContainerNotFoundException or ContainerConflictException)
-        {
-            return false;
-        }
+        var overgrown = volumes.FindAll(volume => step.Paused.Any(one => one.IsFolder && one.Volumes.Contains(volume.Name)));
+        overgrown.ForEach(folder => host.FolderHolds.Hold(PauseCause.Quota, folder.Name, folder.Bytes));
+        host.FolderHolds.KeepOnly(PauseCause.Quota, overgrown.Select(folder => folder.Name));
     }
 
-    /// <summary>The volumes may have a disk of their own. Disks are compared by size, as subvolumes of btrfs have their own ids.</summary>
-    private long ReadFreeBytes() => ((string[])[dataRoot, Path.Combine(dataRoot, "volumes")]).Where(Directory.Exists)
-        .Select(path => FileSystemUsage.Read(path)).DistinctBy(disk => disk.Bytes).Sum(disk => disk.AvailableBytes);
+    private long ReadFreeBytes() => disks.Sum(path => FileSystemUsage.Read(path).AvailableBytes);
 }

@@ -1,9 +1,8 @@
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Engine.Containers;
-using Orchestrator.Worker.Engine.Containers.Plan;
-using Orchestrator.Worker.Engine.Disks;
 using Orchestrator.Worker.Volumes;
+using Orchestrator.Worker.Volumes.SharedFolders;
 
 namespace Orchestrator.Worker.Disks;
 
@@ -25,29 +24,33 @@ internal static class DiskQuotaMeter
             where service is not null && byService.ContainsKey(service)
             select (Snapshot: one, Service: service, Stack: byService[service])).ToList();
         var byContainer = own.ToDictionary(one => one.Snapshot.Id, one => one.Stack, StringComparer.Ordinal);
-        var meter = new TreeMeter([]);
+        var meter = new DiskMeter(dataRoot, stop);
         List<QuotaVolume> volumes =
         [
             .. from view in host.Volumes.List()
                where view.Volume is { IsDirectory: true, Kept: null }
                let stack = FindStack(view, stacks, byContainer)
                where stack is not null
-               select new QuotaVolume(view.Volume.Name, stack, MeasureTree(view.Mountpoint)),
+               select new QuotaVolume(view.Volume.Name, stack, meter.Measure(view.Mountpoint).Footprint),
         ];
-        return (volumes, [.. own.Where(one => one.Snapshot.IsRunning).Select(one => Describe(one.Snapshot, one.Service, one.Stack))]);
+        var held = host.FolderHolds.ListHeld(PauseCause.Quota);
+        var servers = from folder in host.FolderHolds.ListServed()
+                      join volume in volumes on folder.Name equals volume.Name
+                      select new QuotaContainer(SharePaths.ServerId(folder.Name), folder.Name, volume.Stack, 0, [folder.Name])
+                      {
+                          IsFolder = true, IsPaused = held.Contains(folder), IsPausedForQuota = held.Contains(folder),
+                      };
+        var running = own.Where(one => one.Snapshot.IsRunning).Select(one => Describe(one.Snapshot, one.Service, one.Stack));
+        return (volumes, [.. running, .. servers]);
 
-        long MeasureTree(string path) => meter.Measure([path], matches: null, stop).Bytes;
 
         QuotaContainer Describe(ContainerSnapshot one, string service, string stack) => new(
-            one.Id, service, stack, MeasureTree(new ContainerDirectory(Path.Combine(dataRoot, "containers"), one.Id).Upper),
-            [.. ListWritable(one.Container)])
+            one.Id, service, stack, meter.MeasureLayer(one.Id).Footprint,
+            [.. DiskMeter.ListWritten(one.Container).Select(mount => mount.Name).Distinct(StringComparer.Ordinal)])
         {
             IsPaused = one.State.Paused, IsPausedForQuota = one.State.PausedForQuota,
         };
     }
-
-    private static IEnumerable<string> ListWritable(StoredContainer container) =>
-        VolumePlan.Points(container).Where(mount => mount.Rw).Select(mount => mount.Name).OfType<string>().Distinct(StringComparer.Ordinal);
 
     private static string? FindService(StoredContainer container) =>
         TaskLabels.IsOneOff(container) && container.Name.LastIndexOf(OneOffInfix, StringComparison.Ordinal) is > 0 and var end

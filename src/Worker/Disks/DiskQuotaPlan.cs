@@ -12,6 +12,9 @@ internal sealed record QuotaVolume(string Name, string Stack, long Bytes);
 /// <param name="Volumes">The names of the volumes that it can write to.</param>
 internal sealed record QuotaContainer(string Id, string Service, string Stack, long Bytes, IReadOnlyList<string> Volumes)
 {
+    /// <inheritdoc cref="DiskWriter.IsFolder"/>
+    internal bool IsFolder { get; init; }
+
     internal bool IsPaused { get; init; }
     internal bool IsPausedForQuota { get; init; }
 }

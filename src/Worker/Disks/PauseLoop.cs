@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Logging;
-using Orchestrator.Linux;
+using Orchestrator.Runtime.Disks;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Worker.Engine.Containers;
@@ -17,6 +17,8 @@ public sealed class PauseLoop(WorkerHost host, string dataRoot, TimeProvider tim
     /// <summary>The ids of the containers that have filled a disk, until it has room again.</summary>
     private readonly HashSet<string> causes = new(StringComparer.Ordinal);
 
+    private readonly WriterTrials trials = new(host.Containers, time);
+
     private List<WatchedDisk> disks = [];
 
     /// <summary>False while no container is paused or named. An earlier daemon may have paused some.</summary>
@@ -27,9 +29,7 @@ public sealed class PauseLoop(WorkerHost host, string dataRoot, TimeProvider tim
     public async Task RunAsync(CancellationToken stop)
     {
         var work = new LoopWork("disk writers", time, log);
-        string[] folders = [dataRoot, Path.Combine(dataRoot, "volumes")];
-        var onePerDisk = folders.Where(Directory.Exists).DistinctBy(path => FileSystemUsage.Read(path).Bytes);
-        disks = [.. onePerDisk.Select(path => new WatchedDisk(path))];
+        disks = [.. DataDisks.List(dataRoot).Select(path => new WatchedDisk(path))];
         while (true)
         {
             foreach (var disk in disks)
@@ -41,49 +41,52 @@ public sealed class PauseLoop(WorkerHost host, string dataRoot, TimeProvider tim
         }
     }
 
-    private static async Task UnlessEndedAsync(Task call)
-    {
-        try
-        {
-            await call;
-        }
-        catch (Exception changed) when (changed is ContainerNotFoundException or ContainerConflictException)
-        {
-            // The container has ended, or a person has paused it, since it was listed.
-        }
-    }
-
     private async Task WatchAsync(WatchedDisk disk, CancellationToken stop)
     {
         disk.Read();
         if (host.Settings.Cleanup is null || !disk.HasMoved)
             return;
-        var writers = await Task.Run(() => DiskWriter.Measure(Running, dataRoot, disk.Usage, stop), stop);
+        var writers = await Task.Run(() => DiskWriter.Measure(host, dataRoot, disk.Folder, stop), stop);
         var (toPause, found) = disk.Judge(time.GetElapsedTime(began), writers);
         causes.UnionWith(found.Where(writer => writer.PreviewStack is null).Select(writer => writer.Id));
         hasReports |= causes.Count + toPause.Count > 0;
         foreach (var writer in toPause)
         {
-            await UnlessEndedAsync(host.Containers.PauseForDiskAsync(writer.Id, stop));
-            log.WriterPaused(writer.Container);
+            if (writer.IsFolder)
+                host.FolderHolds.Hold(PauseCause.Disk, writer.Container, writer.Volumes.Sum(volume => volume.Usage.Footprint));
+            else if (await host.Containers.Pauses.TryPauseAsync(writer.Id, PauseCause.Disk, stop))
+                log.WriterPaused(writer.Container);
         }
     }
 
     private async Task ResumeAsync(CancellationToken stop)
     {
-        var reported = Running.Where(one => one.State.PausedForDisk || causes.Contains(one.Id)).Select(DiskWriter.From).ToList();
+        var reported = Running.Where(one => one.State.PausedForDisk || causes.Contains(one.Id)).Select(DiskWriter.From)
+            .Concat(host.FolderHolds.ListHeld(PauseCause.Disk).Select(DiskWriter.From)).ToList();
         var resumed = reported.FindAll(writer => host.Settings.Cleanup is null || disks.TrueForAll(disk => disk.MayResume(writer)));
         foreach (var writer in resumed.Where(writer => writer.WasPausedForDisk))
-        {
-            await UnlessEndedAsync(host.Containers.ResumeForDiskAsync(writer.Id, stop));
-            log.WriterResumed(writer.Container);
-        }
+            await ResumeAsync(writer, stop);
 
         var left = reported.Except(resumed).OrderByDescending(writer => writer.IsPaused).ToList();
         causes.IntersectWith(left.Select(writer => writer.Id));
+        host.FolderHolds.KeepOnly(PauseCause.Disk, left.Where(writer => writer.IsFolder).Select(writer => writer.Container));
+        trials.KeepOnly(left.ConvertAll(writer => writer.Id));
         hasReports = left.Count > 0;
         var fullest = disks.Select(disk => disk.Capacity.Bytes).MinBy(bytes => bytes.Free - bytes.Floor)!;
         var messages = left.Select(writer => (writer.Subject, PausePlan.Explain(writer, fullest)));
         host.Conditions.SetAll(ConditionTypes.ContainerFillsDisk, messages);
+        foreach (var writer in left.Where(writer => writer is { IsPaused: true, WasPausedForDisk: true }))
+        {
+            if (!await trials.IsQuietAsync(writer, disks, stop))
+                continue;
+            causes.Add(writer.Id);
+            await ResumeAsync(writer, stop);
+        }
+    }
+
+    private async Task ResumeAsync(DiskWriter writer, CancellationToken stop)
+    {
+        if (await host.Containers.Pauses.TryResumeAsync(writer.Id, PauseCause.Disk, stop))
+            log.WriterResumed(writer.Container);
     }
 }

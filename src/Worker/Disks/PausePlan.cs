@@ -19,7 +19,8 @@ internal static class PausePlan
         [
             .. from writer in writers
                where disk.IsBelowFloor && expectedFree < LimitOf(writer, disk)
-               where growing.Contains(writer.Id) && writer is { IsPaused: false, WasPausedForDisk: false }
+               where growing.Contains(writer.Id) || writer.Volumes.Any(volume => growing.Contains(volume.Path))
+               where writer is { IsPaused: false, WasPausedForDisk: false }
                where writer.PreviewStack is not null || (writer.Subject == growth.Cause && EndangersVolume(writer, writers))
                select writer,
         ];
@@ -32,18 +33,30 @@ internal static class PausePlan
     /// <summary>Whether the disk has enough room to resume the writer. The distance from its limit keeps it from flapping.</summary>
     internal static bool MayResume(DiskWriter writer, DiskAmount disk) => disk.Free >= NeededBy(writer, disk);
 
+    /// <summary>
+    /// Whether a paused writer may run until the disk falls again. Only that shows whether it has finished, and would delete its files.
+    /// </summary>
+    /// <param name="taken">The fall during its last trial; null before the first.</param>
+    internal static bool MayTry(DiskWriter writer, DiskAmount disk, long? taken) =>
+        disk.Total == 0 || disk.Free > (taken is { } last ? 2 * last : LimitOf(writer, disk) / 2);
+
+    /// <summary>Whether the writer has had its share, so that its next trial is the last.</summary>
+    internal static bool IsAtLimit(DiskWriter writer, DiskAmount disk) => disk.Free < LimitOf(writer, disk);
+
     /// <summary>The condition's message. It has no size that moves, because each new text is an entry in the cluster's log.</summary>
     internal static string Explain(DiskWriter writer, DiskAmount bytes)
     {
         var name = ShellQuoting.Quote(writer.Container);
-        var subject = $"{(writer.Service is null ? "container" : "a task of service")} {writer.Subject}";
+        var subject = $"{(writer.IsFolder ? "the shared folder" : writer.Service is null ? "container" : "a task of service")} {writer.Subject}";
         var needed = string.Create(CultureInfo.InvariantCulture, $"{(NeededBy(writer, bytes) >> 20) + 1} MiB");
         var paused = $"It is paused, and keeps its files. It resumes when the disk has {needed} and enough inodes free";
         var isPaused = writer is { IsPaused: true, WasPausedForDisk: true };
         if (writer.PreviewStack is { } stack)
         {
-            return $"{subject} belongs to a preview, and was writing when the disk reached its floor. "
-                + $"{(isPaused ? paused : "It runs on")}. \"orch stack rm --volumes {ShellQuoting.Quote(stack)}\" deletes the preview with its data";
+            var fate = writer.IsFolder ? $"Its writers are paused on all nodes until the disk has {needed} and enough inodes free"
+                : isPaused ? paused : "It runs on";
+            return $"{subject} belongs to a preview, and was {(writer.IsFolder ? "growing" : "writing")} when the disk reached its floor. "
+                + $"{fate}. \"orch stack rm --volumes {ShellQuoting.Quote(stack)}\" deletes the preview with its data";
         }
 
         var removal = writer.Service is null

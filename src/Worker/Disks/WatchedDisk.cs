@@ -16,6 +16,8 @@ internal sealed class WatchedDisk(string path)
     /// <summary>The look before the last.</summary>
     private FileSystemUsage earlier;
 
+    internal string Folder => path;
+
     /// <summary>As of the last <see cref="Read"/>.</summary>
     internal FileSystemUsage Usage { get; private set; }
 
@@ -44,11 +46,8 @@ internal sealed class WatchedDisk(string path)
         DiskWriter?[] causes = [PausePlan.FindCause(writers, bytes, disk.Bytes), PausePlan.FindCause(writers, inodes, disk.Inodes)];
         return ([.. toPause], [.. causes.OfType<DiskWriter>()]);
 
-        GrowthHistory Record(GrowthHistory before, DiskAmount amount, Func<TreeUsage, long> size)
-        {
-            var consumers = writers.ConvertAll(writer => new Consumer(writer.Id, writer.Subject, size(writer.Usage)));
-            return GrowthPlan.Next(before, new(now, amount.Free, consumers), amount.Floor);
-        }
+        GrowthHistory Record(GrowthHistory before, DiskAmount amount, Func<TreeUsage, long> size) =>
+            GrowthPlan.Next(before, new(now, amount.Free, DiskWriter.ListConsumers(writers, size)), amount.Floor);
     }
 
     internal bool MayResume(DiskWriter writer) =>

@@ -2,6 +2,7 @@ using System.Net;
 using Orchestrator.Runtime.Wire;
 using Orchestrator.Shared.Security;
 using Orchestrator.Worker.Agent.SharedFolders;
+using Orchestrator.Worker.Disks;
 using Orchestrator.Worker.Engine.Containers;
 using Orchestrator.Worker.Network.Host;
 using Orchestrator.Worker.Volumes.SharedFolders;
@@ -17,6 +18,7 @@ public sealed class SharedFolderAccess
         Host = new(paths, new(services, paths), new(paths, group), new(paths, options.ShimCommand, group, options.Time))
         {
             ListContainers = () => worker.Containers.Snapshots(), AdmitPort = networks.Firewall.UseSharedFolderPort,
+            HoldWriters = new FolderWriters(() => worker.Containers, services.Log).ReconcileAsync,
         };
     }
 

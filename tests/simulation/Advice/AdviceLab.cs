@@ -39,7 +39,7 @@ internal sealed class AdviceLab : IAsyncDisposable
         daemon = new(cluster, new(cluster.Leader) { Cluster = shared, Logs = logs, ArchivedLogs = logs }) { Input = [.. "y\n"u8] };
         daemon.Router.Map("GET", "/volumes", Permission.Basic, request => request.ReplyAsync(new VolumeListReply()));
         daemon.Router.Map("GET", "/info", Permission.Basic, request =>
-            request.ReplyAsync(new InfoReply { Swarm = new() { NodeId = SimulatedLeader.Id.Value } }));
+            request.ReplyAsync(new InfoReply { Swarm = new() { NodeId = cluster.Leader.Self.Value } }));
         daemon.Router.Map("GET", "/orch/registry/nodes", Permission.Basic, request =>
             request.ReplyAsync<IReadOnlyList<RegistryNodeStatus>>([]));
         daemon.Router.Map("POST", "/auth", Permission.Basic, request =>
@@ -95,6 +95,20 @@ internal sealed class AdviceLab : IAsyncDisposable
         }
 
         return await command;
+    }
+
+    /// <summary>Interrupts the command as soon as it has changed something. Returns its output.</summary>
+    internal async Task<string> InterruptAsync(string line)
+    {
+        using var interrupt = new CancellationTokenSource();
+        await using var output = new StringWriter();
+        var before = shared.Proposals;
+        var command = Task.Run(() => daemon.ServeAsync([.. ShellWords.Split(line).Value], output, interrupt.Token));
+        while (shared.Proposals == before && !command.IsCompleted)
+            await Task.Delay(TimeSpan.FromMilliseconds(10), TimeProvider.System);
+        await interrupt.CancelAsync();
+        await command;
+        return output.ToString();
     }
 
     /// <summary>Deploys the stack <c>app</c>, and lets ten seconds pass.</summary>

@@ -35,6 +35,11 @@ internal static class NodeCases
         }),
         new(new(FloatingAddressUnheld, "--floating-address"), lab => SetFloatingAddressAsync(lab)),
         Shows(FloatingAddressSplit, "host3 .*192.168.1.50", lab => SetFloatingAddressAsync(lab, "host2", "host3")),
+        Ends(ClusterPaused, lab =>
+        {
+            lab.Cluster.Leader.Restore();
+            return Task.CompletedTask;
+        }),
         Ends(RegistryNotStrict, lab =>
         {
             lab.Apply(new SetRegistry(new()) { At = lab.Now }); // as a release before 0.12.0 enabled it

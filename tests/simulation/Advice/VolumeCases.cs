@@ -70,6 +70,12 @@ internal static class VolumeCases
             lab.Apply(new EditVolumes([VolumeEdits.BeginMove(lab.State.Volumes[Volume], move)], "moved") { At = lab.Now });
         }),
         Shows(VolumeStalled, "\"IsStalled\": true", lab => StallAsync(lab, error: null)),
+        Ends(VolumeRestoreStalled, async lab =>
+        {
+            await DeployAsync(lab, Backup);
+            lab.Cluster.VolumeFault = report => report.Restore is null ? report : report with { Restore = null, Download = new(0, 0, 1) };
+            lab.Apply(new RestoreVolume(Volume, "restore", "latest", Node: null, From: null) { At = lab.Now });
+        }),
         new(new(VolumeStalled, "move"), lab => StallAsync(lab, error: null)),
         new(new(VolumeMoveFailing, "move") { Fills = ["NODE=host4"] }, lab => StallAsync(lab, Error)),
         Shows(TaskVolumeFailing, Error, async lab =>

@@ -42,9 +42,10 @@ internal sealed class SimulatedLan
     internal static string Address(int number) => $"10.0.0.{number}:2377";
 
     /// <param name="member">Another one than the node's number is a restored backup.</param>
-    internal Host Boot(int node, int address, int? member = null)
+    /// <param name="isPromoted">It was a worker, and has a manager's certificate now.</param>
+    internal Host Boot(int node, int address, int? member = null, bool isPromoted = false)
     {
-        var isWorker = node > listed.Count;
+        var isWorker = node > listed.Count && !isPromoted;
         var host = new Host(this, new()
         {
             NodeId = new($"n{node}"), ClusterId = "c", Address = $"10.0.0.{address}", Worker = isWorker,
@@ -74,18 +75,28 @@ internal sealed class SimulatedLan
         {
             (this.lan, this.own, found) = (lan, own, new(lan.world.Time));
             var services = new LoopServices(lan.world.Time, NullLogger.Instance) { Jitter = () => lan.random.Below(1000) / 1000.0 };
-            Search = new(View, this, found, new Wakeup(), services);
+            Search = new(View, this, found, new Wakeup(), services) { Follow = peer => Successor = peer };
         }
 
         internal ManagerSearch Search { get; }
 
         internal Task? Running { get; set; }
 
-        /// <summary>The other managers, with the addresses at which this node would call them.</summary>
-        internal List<ManagerPeer> Managers => [.. lan.listed.Where(peer => !own.IsSelf(peer)).Select(peer => found.Locate(peer) ?? peer)];
+        /// <summary>The manager that this worker has been told to follow.</summary>
+        internal ManagerPeer? Successor { get; private set; }
 
-        internal bool HasSession => Reached.Any(manager => manager.Reached.Count(other => other.Reached.Contains(manager)) * 2
-            > lan.listed.Count);
+        /// <summary>The member numbers from which this host says that it has taken over.</summary>
+        internal IReadOnlyList<ulong> Predecessors { get; set; } = [];
+
+        /// <summary>The other managers, with the addresses at which this node would call them.</summary>
+        internal List<ManagerPeer> Managers => Successor is { } next
+            ? [next]
+            : [.. lan.listed.Where(peer => !own.IsSelf(peer)).Select(peer => found.Locate(peer) ?? peer)];
+
+        internal bool HasSession => HasTakenOver || Successor is not null || Reached.Any(manager => manager.Reached
+            .Count(other => other.Reached.Contains(manager)) * 2 > lan.listed.Count);
+
+        private bool HasTakenOver => !own.Worker && Predecessors.Count > 0;
 
         private IEnumerable<Host> Reached => lan.Hosts.Where(host => !host.own.Worker
             && (host == this || Managers.Exists(peer => peer.NodeId == host.own.NodeId && peer.Address == host.own.ClusterAddr)));
@@ -95,7 +106,9 @@ internal sealed class SimulatedLan
             lan.Packets++;
             var host = lan.Hosts.Find(one => one.own.ClusterAddr == address || (lan.HasNames && $"{one.own.NodeId}:2377" == address));
             await Task.Delay(TimeSpan.FromMilliseconds(host is null ? 1200 : 1 + lan.random.Below(200)), lan.world.Time, stop);
-            return host is null ? null : new(address, host.own.NodeId, host.Search.Respond(own.NodeId, contact));
+            return host is null
+                ? null
+                : new(address, host.own.NodeId, host.Search.Respond(own.NodeId, contact)) { IsFromManager = !host.own.Worker };
         }
 
         public async Task<IReadOnlyList<string>> QueryLinkAsync(IReadOnlyList<int> ports, CancellationToken stop)
@@ -108,8 +121,9 @@ internal sealed class SimulatedLan
 
         private SearchView View() => new(own, HasSession, Managers)
         {
-            Nodes = own.Worker ? [] : lan.Former,
-            SilentNodes = lan.Former.Where((_, at) => !lan.Hosts.Exists(host => host.own.NodeId.Value == $"n{at + 1}" && host.HasSession)),
+            Nodes = own.Worker ? [] : lan.Former, Predecessors = Predecessors,
+            SilentNodes = lan.Former.Where((_, at) => !lan.Hosts.Exists(
+                host => host.own.NodeId.Value == $"n{at + 1}" && (HasTakenOver ? host.Successor is not null : host.HasSession))),
         };
     }
 }

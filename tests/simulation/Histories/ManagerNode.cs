@@ -8,7 +8,7 @@ namespace Orchestrator.Tests.Simulation.Histories;
 /// <summary>The leader as the API sees it. A history reads no log, and changes neither the members nor a host's networks.</summary>
 internal sealed class ManagerNode(SimulatedLeader leader) : ISwarmNode, IManagers, IHostNetworks
 {
-    public RunningManager Manager => new(SimulatedLeader.Id, Cluster, Logs!, ArchivedLogs!) { Managers = this, Problems = leader.Finder };
+    public RunningManager Manager => new(leader.Self, Cluster, Logs!, ArchivedLogs!) { Managers = this, Problems = leader.Finder };
 
     internal ICluster Cluster { get; init; } = leader.Cluster;
 
@@ -19,7 +19,7 @@ internal sealed class ManagerNode(SimulatedLeader leader) : ISwarmNode, IManager
     public string NoManagerReason => ClusterAccess.NoManager;
 
     public ManagersView View =>
-        new(SimulatedLeader.Id, SimulatedLeader.Id, [new(new(1), SimulatedLeader.Id, Votes: true, Reachable: true)]);
+        new(leader.Self, leader.Self, [new(new(1), leader.Self, Votes: true, Reachable: true)]);
 
     public Task<IReadOnlyList<Network>> ListAsync(CancellationToken stop) => Task.FromResult<IReadOnlyList<Network>>([]);
 
@@ -45,7 +45,13 @@ internal sealed class ManagerNode(SimulatedLeader leader) : ISwarmNode, IManager
 
     public Task<SwarmRestoreReply> RestoreAsync(SwarmRestoreRequest request, CancellationToken stop) => throw new NotSupportedException();
 
-    public Task<TakeoverReply> TakeOverAsync(TakeoverRequest request, CancellationToken stop) => throw new NotSupportedException();
+    public Task<TakeoverReply> TakeOverAsync(TakeoverRequest request, CancellationToken stop)
+    {
+        var reply = new TakeoverReply { Addr = "successor:2377", Replaces = leader.Self.Value, CopiedAt = leader.Now };
+        if (!request.DryRun)
+            leader.TakeOver();
+        return Task.FromResult(reply);
+    }
 
     public Task JoinAsync(SwarmJoinRequest request, CancellationToken stop) => throw new NotSupportedException();
 
@@ -53,7 +59,7 @@ internal sealed class ManagerNode(SimulatedLeader leader) : ISwarmNode, IManager
 
     public Task LeaveAsync(bool force, CancellationToken stop) => throw new NotSupportedException();
 
-    public Task WaitForUserPortAsync(ulong index, CancellationToken stop) => throw new NotSupportedException();
+    public Task WaitForUserPortAsync(ulong index, CancellationToken stop) => Task.CompletedTask;
 
     public Task AddAsync(MemberKey member, CancellationToken stop) => throw new NotSupportedException();
 

@@ -1,11 +1,13 @@
 using System.Buffers.Binary;
 using System.Threading.Channels;
+using Orchestrator.Manager.Backups.State;
 using Orchestrator.Manager.Deploys;
 using Orchestrator.Manager.Leadership;
 using Orchestrator.Manager.Problems;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
@@ -41,6 +43,9 @@ internal sealed class SimulatedLeader : TimeProvider
 
     internal InMemoryCluster Cluster { get; } = new() { Rules = ApplyRules.Newest };
 
+    /// <summary>The manager's node: <see cref="Id"/>, until a worker takes over.</summary>
+    internal NodeId Self { get; private set; } = Id;
+
     internal ClusterState State => Cluster.Current;
 
     internal DateTimeOffset Now { get; set; } = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
@@ -73,8 +78,23 @@ internal sealed class SimulatedLeader : TimeProvider
     internal async Task RestartAsync()
     {
         using var snapshot = new MemoryStream([.. StateSnapshot.Lines(State).SelectMany(line => line)]);
-        Cluster.Current = await StateSnapshot.ReadAsync(snapshot, CancellationToken.None);
-        (queue, (Finder, deploys)) = (new(), NewLoops());
+        Begin(await StateSnapshot.ReadAsync(snapshot, CancellationToken.None));
+    }
+
+    /// <summary>The worker with a copy of the state becomes the only manager. The workers that were up follow it at once.</summary>
+    internal void TakeOver()
+    {
+        Self = TakeoverRules.ListSuccessors(State, Self).Single().Id;
+        Begin(RestorePlan.TakeOver(State, Self, new() { Addr = $"{Self}:2377", Member = ++counter }, Now));
+        foreach (var node in State.Nodes.Values.Where(node => node.Status.State == NodeState.Unknown))
+            Apply(new RegisterNode(node.Id, node.Description!, "") { At = Now });
+    }
+
+    /// <summary>The manager's host is restored from a backup of this moment. No worker has connected yet.</summary>
+    internal void Restore()
+    {
+        var self = State.Nodes[Self] with { ManagerStatus = new() { Addr = $"{Self}:2377", Member = ++counter } };
+        Begin(RestorePlan.Make(State, self, Now));
     }
 
     /// <summary>Runs the loops until they wait for a node or for time.</summary>
@@ -99,9 +119,11 @@ internal sealed class SimulatedLeader : TimeProvider
         Description = new() { Hostname = id.Value, Engine = new() { EngineVersion = Release.Version }, HasGlusterFs = true },
     };
 
+    private void Begin(ClusterState state) => (Cluster.Current, queue, (Finder, deploys)) = (state, new(), NewLoops());
+
     private (ProblemFinder, OpenDeploys) NewLoops()
     {
-        var finder = new ProblemFinder(() => State, () => new(Id, Id, []), this);
+        var finder = new ProblemFinder(() => State, () => new(Self, Self, []), this);
         return (finder, new(finder, this, ids));
     }
 }

@@ -99,7 +99,6 @@ public sealed partial class LimitTableTests
         ["AccessLog.MaxEntries", "AccessLog.MaxTextLength"],
         ["AccessLogFile.DefaultMaxBytes", "AccessLogFile.MaxRotated"],
         ["ProxyServer.HandoverGrace", "ProxyServer.StopGrace"],
-        ["SandboxLinks.MaxInterfaces"],
         ["SandboxLinks.MaxBridgePorts"],
         ["InputFile.MaxBytes"],
         ["LogRetention.MaxTasksOfService"],

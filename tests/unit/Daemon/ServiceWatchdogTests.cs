@@ -6,13 +6,13 @@ namespace Orchestrator.Tests.Unit.Daemon;
 public sealed class ServiceWatchdogTests
 {
     [Theory]
-    [InlineData("60000000", null, 30)]
-    [InlineData("60000000", "7", 30)]
+    [InlineData("60000000", null, 15)]
+    [InlineData("60000000", "7", 15)]
     [InlineData("60000000", "8", null)] // meant for another process, whose environment this one has inherited
     [InlineData(null, null, null)]
     [InlineData("0", null, null)]
     [InlineData("soon", null, null)]
-    public void Notices_come_twice_in_the_time_that_the_unit_allows(string? microseconds, string? process, int? seconds) =>
+    public void Notices_come_four_times_in_the_time_that_the_unit_allows(string? microseconds, string? process, int? seconds) =>
         Assert.Equal(seconds is { } s ? TimeSpan.FromSeconds(s) : null, ServiceWatchdog.Interval(microseconds, process, self: 7));
 
     [Fact]

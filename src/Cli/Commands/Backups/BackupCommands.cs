@@ -86,6 +86,7 @@ internal static class BackupCommands
             // An interface's address is always one of the host.
             if (IPEndPoint.TryParse(call.Get(advertise) ?? "", out _))
                 await call.WarnAsync((await call.Client.GetAsync<InfoReply>("/info", stop)).Swarm.Warnings);
+            await ResumeCommand.OfferAsync(call, stop);
             return 0;
         });
     }

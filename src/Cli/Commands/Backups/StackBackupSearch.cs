@@ -17,7 +17,10 @@ internal sealed class StackBackupSearch(Invocation call, RepositoryFlags reposit
     /// <summary>The volumes that should have snapshots and have none, each with the reason.</summary>
     private readonly List<string> failures = [];
 
-    /// <param name="volumes">Those with a backup setting. One that has never had files for a snapshot is left out of the result.</param>
+    /// <summary>The last backup that has missed no volume, if the latest one has.</summary>
+    private StackBackup? lastComplete;
+
+    /// <param name="volumes">Those with a backup setting. One that has never had a snapshot is left out of the result.</param>
     /// <exception cref="CommandException">No backup can be restored as a whole.</exception>
     internal async Task<StackBackup> ChooseAsync(IEnumerable<VolumeOverview> volumes, string? wanted, CancellationToken stop)
     {
@@ -34,7 +37,7 @@ internal sealed class StackBackupSearch(Invocation call, RepositoryFlags reposit
             .. dumps.Select(name => $"the backup of {name} is a dump, which only its running database can load"),
         ];
         if (reasons.Count > 0)
-            throw Refuse(string.Join("; ", reasons), ["To restore the nearest snapshots one by one:", .. backup.Snapshots.Select(Advise)]);
+            throw Refuse(string.Join("; ", reasons), ListAlternatives(backup));
         await call.WarnAsync(notices.Append(StackBackupPlan.DescribeSpread(backup)).OfType<string>().Select(line => $"WARNING: {line}"));
         return backup;
     }
@@ -61,6 +64,18 @@ internal sealed class StackBackupSearch(Invocation call, RepositoryFlags reposit
 
     private static SavedVolume Describe(VolumeOverview one, List<BackupSnapshot> usable) =>
         new(one.Volume.Name, GroupOf(one), one.Volume.Policy.Backup?.Schedule, usable);
+
+    private List<string> ListAlternatives(StackBackup refused)
+    {
+        List<string> lines = ["To restore the nearest snapshots one by one:", .. refused.Snapshots.Select(Advise)];
+        if (lastComplete is { Anchor: var anchor })
+        {
+            lines.Add($"To take all volumes back to the last complete backup, {SnapshotChoice.Describe(anchor)}:");
+            lines.Add($"    orch volume restore {ShellQuoting.Quote(stack)} {anchor.ShortId}");
+        }
+
+        return lines;
+    }
 
     private static string Advise(KeyValuePair<string, BackupSnapshot> part) => part.Value.IsDump
         ? $"    orch volume cat {ShellQuoting.Quote(part.Key)} {part.Value.ShortId} | orch exec -i TASK COMMAND"
@@ -98,6 +113,7 @@ internal sealed class StackBackupSearch(Invocation call, RepositoryFlags reposit
         }
 
         var backup = StackBackupPlan.FindLatest(saved);
+        lastComplete = backup.Missing.Count > 0 ? StackBackupPlan.FindComplete(saved) : null;
         notices.Add(StackBackupPlan.DescribeNewer(backup, saved));
         return backup;
     }

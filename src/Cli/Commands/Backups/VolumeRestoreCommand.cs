@@ -16,6 +16,8 @@ internal sealed class VolumeRestoreCommand
     private readonly Option<bool> only = Flags.Switch("--only", "Restore only this volume, and not the other volumes of its tasks");
     private readonly Option<bool> detach =
         Flags.Switch("--detach", "Exit immediately instead of waiting for the restore to finish", "-d");
+    private readonly Option<bool> cancel = Flags.Switch("--cancel", "Cancel the restore that is under way, and keep the current data");
+
     private readonly Argument<string> name = Flags.One("VOLUME|STACK");
     private readonly Argument<string?> wanted = new("SNAPSHOT") { Arity = ArgumentArity.ZeroOrOne };
 
@@ -24,12 +26,15 @@ internal sealed class VolumeRestoreCommand
         var own = new VolumeRestoreCommand();
         own.name.Description = "A volume, or a stack to stop it, restore all of its volumes from one backup, and start it again";
         return new Command("restore", "Restore a volume from a backup (default: the latest). The current data is kept under another name")
-            .WithAction(shell, [.. own.repository.All, own.of, own.only, own.detach, own.name, own.wanted], own.RunAsync);
+            .WithAction(shell, [.. own.repository.All, own.of, own.only, own.detach, own.cancel, own.name, own.wanted], own.RunAsync);
     }
 
     private async Task<int> RunAsync(Invocation call, CancellationToken stop)
     {
         var before = await call.Client.FindOwnedVolumeAsync(call.Get(name), stop);
+
+        if (call.Get(cancel))
+            return await CancelAsync(call, before, stop);
 
         // With --of or --from, a name that no volume has is that of a new volume.
         var mayBeStack = before is null && call.Get(of) is null && repository.ReadPolicy(call) is null;
@@ -38,6 +43,27 @@ internal sealed class VolumeRestoreCommand
         if (call.Get(only) || call.Get(detach))
             throw new CommandException($"{call.Get(name)} is a stack, and --only and --detach apply only to a volume");
         return await new StackRestore(call, repository, call.Get(name), mounts).RunAsync(call.Get(wanted), stop);
+    }
+
+    /// <summary>A cancellation takes the volume's group along, so each volume of a stack is read before its own.</summary>
+    private async Task<int> CancelAsync(Invocation call, VolumeOverview? volume, CancellationToken stop)
+    {
+        if (call.Get(wanted) is not null || repository.All.Concat([of, only]).OfType<Option>().Any(call.Has))
+            throw new CommandException("--cancel takes only the name of a volume or a stack");
+        var mounts = volume is null ? await call.Client.FindMountsAsync(call.Get(name), stop) : null;
+        List<string> names = mounts is null
+            ? [call.Get(name)]
+            : [.. mounts.Where(mount => mount.Owned?.Volume.IsRestoring == true).Select(mount => mount.Volume!).Distinct()];
+        if (names.Count == 0)
+            throw new CommandException($"no volume of stack {call.Get(name)} is being restored");
+        foreach (var one in names)
+        {
+            if (mounts is null || await call.Client.FindOwnedVolumeAsync(one, stop) is { Volume.IsRestoring: true })
+                await call.Client.SendAsync(HttpMethod.Post, $"{VolumeQueries.PathOf(one)}/restore/cancel", stop);
+            await call.Shell.Out.WriteLineAsync(ControlCharacters.Escape($"The restore of volume {one} is cancelled."));
+        }
+
+        return 0;
     }
 
     private async Task<int> RestoreVolumeAsync(Invocation call, string volume, VolumeOverview? before, CancellationToken stop)

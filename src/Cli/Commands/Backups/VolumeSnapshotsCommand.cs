@@ -30,7 +30,7 @@ internal static class VolumeSnapshotsCommand
         [
             new("ID", "ID", s => s.ShortId),
             new("Time", "TIME", s => s.Time.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss 'UTC'", CultureInfo.InvariantCulture)),
-            new("Size", "SIZE", s => s.IsDump ? "dump" : Humanized.Size(s.SizeBytes)),
+            new("Size", "SIZE", s => s.IsDump ? "dump" : s.IsEmpty ? "empty" : Humanized.Size(s.SizeBytes)),
             new("Node", "NODE", s => s.Node),
             new("History", "HISTORY", s => s.History),
             new("Set", "SET", s => s.Set ?? ""),

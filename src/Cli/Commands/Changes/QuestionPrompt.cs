@@ -28,9 +28,7 @@ internal sealed class QuestionPrompt(Invocation call, bool isForced) : IQuestion
     /// <summary>The codes of the questions to which the user has said yes.</summary>
     internal IReadOnlyList<string> Accepted { get; init; } = [];
 
-    /// <summary>CI systems set the variable, and some give their jobs a terminal.</summary>
-    public bool Asks => !isForced && call.Shell is { InputIsTerminal: true, IsTerminal: true, ErrorIsTerminal: true }
-        && string.IsNullOrEmpty(call.Shell.Environment.GetValueOrDefault("CI"));
+    public bool Asks => !isForced && call.Shell.CanAsk;
 
     /// <summary>The parameters that tell the manager of the user's consent.</summary>
     internal (string Name, string? Value)[] Query =>

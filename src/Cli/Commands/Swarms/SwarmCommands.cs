@@ -16,7 +16,8 @@ internal static class SwarmCommands
         [
             Init(shell), JoinCommand.Create(shell), JoinTokenCommand.Create(shell), UnlockCommands.Unlock(shell), UnlockCommands.Key(shell),
             SwarmUpdateCommand.Create(shell), CaCommand.Create(shell), BackupCommands.Backup(shell), BackupCommands.Restore(shell),
-            TakeoverCommand.Create(shell), Inspect(shell), Leave(shell), .. HostCommandNames.CreateGroup("swarm", shell),
+            ResumeCommand.Create(shell), TakeoverCommand.Create(shell), Inspect(shell), Leave(shell),
+            .. HostCommandNames.CreateGroup("swarm", shell),
         ]);
 
     private static Command Init(Shell shell)

@@ -8,7 +8,7 @@ using Orchestrator.Shared.Volumes;
 namespace Orchestrator.Cli.Commands.Volumes;
 
 /// <summary>
-/// An empty volume has no snapshot, so a restore gives it no new epoch, and its tasks would go on waiting for its lost disk. It begins
+/// A restore gives an empty volume without any snapshot no new epoch, and its tasks would go on waiting for its lost disk. It begins
 /// again instead. If its node comes back with any files, it keeps them as a diverged copy.
 /// </summary>
 internal static class LostEmptyVolumes
@@ -57,7 +57,7 @@ internal static class LostEmptyVolumes
         return isAllowed;
     }
 
-    /// <summary>No task has written it, or its last backup has found no files.</summary>
+    /// <summary>No task has written it, or its last backup, by a release before 0.16.0, has found no files.</summary>
     private static bool WasEmpty(OwnedVolume volume) => volume is { IsListed: true, Reset: null, IsUsed: true }
         && volume.Status is { IsWritten: false }
             or { Backup: { SnapshotTime: not null, Snapshot: null, MissingSnapshot: null, Error: null } };

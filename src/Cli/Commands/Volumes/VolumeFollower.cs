@@ -1,3 +1,4 @@
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Cli.Commands.Volumes;
@@ -12,6 +13,8 @@ internal static class VolumeFollower
 
     /// <summary>A shorter wait needs no explanation, and the problems may be the very ones that the work ends.</summary>
     private static readonly TimeSpan WarningDelay = TimeSpan.FromSeconds(10);
+
+    private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(5);
 
     internal static ulong RequestedEpoch(OwnedVolume begun) => begun.Epoch + (begun.Reset is null ? 0u : 1u);
 
@@ -38,7 +41,7 @@ internal static class VolumeFollower
         Invocation call, VolumeOverview seen, Func<OwnedVolume, bool> hasEnded, string work, CancellationToken stop)
     {
         var (time, warned) = (call.Shell.Time, new HashSet<string>(StringComparer.Ordinal));
-        var began = time.GetTimestamp();
+        var (began, shownAt) = (time.GetTimestamp(), (long?)null);
         try
         {
             do
@@ -47,6 +50,13 @@ internal static class VolumeFollower
                     await call.WarnAsync(VolumeText.Warnings([seen]).Where(warned.Add));
                 if (VolumeText.Waiting(seen.Volume) is { } waiting && warned.Add(waiting))
                     await call.WarnAsync([$"Volume {seen.Volume.Name}: {waiting}."]);
+                var isProgressDue = shownAt is not { } last || time.GetElapsedTime(last) >= ProgressInterval;
+                if (isProgressDue && VolumeText.Download(seen.Volume) is { } download && warned.Add(download))
+                {
+                    await call.WarnAsync([$"Volume {seen.Volume.Name}: {download}."]);
+                    shownAt = time.GetTimestamp();
+                }
+
                 await Task.Delay(PollInterval, time, stop);
                 seen = await ReadAgainAsync(call, seen, stop);
             }
@@ -56,6 +66,8 @@ internal static class VolumeFollower
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
             await call.WarnAsync([$"Stopped waiting; the {work} continues. Follow it with: orch volume ls"]);
+            if (seen.Volume.IsRestoring)
+                await call.WarnAsync([$"To cancel it: orch volume restore --cancel {ShellQuoting.Quote(seen.Volume.Name)}"]);
             return null;
         }
     }

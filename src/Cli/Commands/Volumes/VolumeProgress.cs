@@ -21,5 +21,6 @@ internal static class VolumeProgress
 
     /// <summary>The first epoch of every new volume begins empty.</summary>
     private static bool HasLostItsData(VolumeOverview overview) =>
-        overview is { Volume: { Epoch: > 1, IsActive: true, Status.BeganEmpty: true, Origin.WasUnwritten: false }, Problems.Count: > 0 };
+        overview is { Volume: { Epoch: > 1, IsActive: true, Status.BeganEmpty: true }, Problems.Count: > 0 }
+        && overview.Volume.Origin is { WasUnwritten: false, Kind: not VolumeOriginKind.Restore };
 }

@@ -68,8 +68,19 @@ internal static class VolumeText
             : volume.Reset is not null ? "waiting for its tasks to stop"
             : volume.IsActive ? null
             : $"{(volume.Origin.Kind == VolumeOriginKind.Restore ? "restoring" : "preparing")} on {overview.NameOf(volume.Primary)}";
+        if (Download(volume) is { } download)
+            step = $"{step}, {download}";
         return step is not null && Error(volume) is { } error ? $"{step}: {error}" : step;
     }
+
+    /// <summary>The figures of a restore's download; null if none runs.</summary>
+    internal static string? Download(OwnedVolume volume) => (volume.IsRestoring ? volume.Status.Download : null) switch
+    {
+        null => null,
+        { TotalBytes: 0 } => "reading the repository",
+        { Bytes: var bytes, TotalBytes: var total } when bytes < total => $"{Humanized.Size(bytes)} of {Humanized.Size(total)}",
+        { TotalBytes: var total } => $"verifying {Humanized.Size(total)}",
+    };
 
     /// <summary>The reason why that step does not succeed. The node goes on trying.</summary>
     internal static string? Error(OwnedVolume volume) => MoveProgressOf(volume)?.Error ?? volume.Status.Error;

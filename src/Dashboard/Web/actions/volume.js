@@ -14,6 +14,9 @@ export const backUp = ({ Volume: { Name: name } }) =>
 export const verify = ({ Volume: { Name: name } }) =>
     act(`The test restore of ${name} has started`, `orch volume verify ${quote(name)}`, () => request(name, 'verify'));
 
+export const cancelRestore = ({ Volume: { Name: name } }) =>
+    act(`The restore of ${name} is cancelled`, `orch volume restore --cancel ${quote(name)}`, () => request(name, 'restore/cancel'));
+
 export function move({ Volume: { Name: name, Primary: primary } }) {
     const nodes = sortedNodes().filter(node => node.Status.State === 'ready').sort((a, b) => (a.ID === primary) - (b.ID === primary));
     ask({

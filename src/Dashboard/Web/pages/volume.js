@@ -1,5 +1,5 @@
 // One volume: its node, copies and backups, and every disk that has its name.
-import { backUp, move, restore, verify } from '../actions/volume.js';
+import { backUp, cancelRestore, move, restore, verify } from '../actions/volume.js';
 import { get } from '../lib/api.js';
 import { poll } from '../lib/poll.js';
 import { problemsOf } from '../lib/problems.js';
@@ -10,7 +10,7 @@ import { duration, size } from '../lib/words.js';
 import { diskRows, diskTable, duplicateNote, duplicates, originalOf } from '../parts/disks.js';
 import { facts } from '../parts/facts.js';
 import { button, card, head } from '../parts/layout.js';
-import { lastBackup, lastVerified, ownedNode, ownedSize, ownedUsers, standbys } from '../parts/owned.js';
+import { isRestoring, lastBackup, lastVerified, ownedNode, ownedSize, ownedUsers, standbys } from '../parts/owned.js';
 import { problemList } from '../parts/problems.js';
 import { missingNodes, stored } from '../parts/storage.js';
 import { table } from '../parts/table.js';
@@ -39,7 +39,7 @@ export function open(view) {
                 about: !row && rows.length > 0 && 'This volume is not owned by a service replica, so it is not moved or backed up.',
                 actions: row && mayAdminister()
                     ? [hasBackups && button('Back up now', () => backUp(row)), hasBackups && button('Verify now', () => verify(row)),
-                        button('Move', () => move(row))] : [],
+                        isRestoring(row) ? button('Cancel restore', () => cancelRestore(row)) : button('Move', () => move(row))] : [],
             }),
             problemList(problemsOf(problems(), 'volume', [name])),
             [...duplicates(rows)].map(duplicateNote),
@@ -51,13 +51,21 @@ export function open(view) {
     });
 }
 
+/** The outcome of a restore, until the volume's next epoch. */
+function lastRestore(row) {
+    const { Restore: request, Origin: origin, Status: { DataFrom: from } = {} } = row.Volume;
+    if (request?.Error)
+        return `Not restored: ${request.Error}`;
+    return !isRestoring(row) && origin?.Kind === 'restore' && ['Finished', from && [', with the data of ', time(from)]];
+}
+
 function data(row, disks) {
     const { Copies: copies, Data: mode, Every: every } = row.Volume.Policy ?? {};
     const follows = copies > 0 || (mode ?? status.info.value?.Swarm?.Cluster?.Spec?.Orchestration?.VolumeData) === 'follow';
     return card('Data', null, facts([
         ['Node', ownedNode(row)], ['Size', ownedSize(row, disks)], ['Used by', ownedUsers(row)],
         ['When its task moves', follows ? 'The data moves with it' : 'The data stays on its node'],
-        ['Standby copies', standbys(row)], ['Copied every', copies > 0 && every && duration(every)],
+        ['Last restore', lastRestore(row)], ['Standby copies', standbys(row)], ['Copied every', copies > 0 && every && duration(every)],
     ]));
 }
 
@@ -78,7 +86,7 @@ const snapshotTable = (row, { value, error }) => !value ? h('p.empty', error || 
         one.IsRequested && [' ', h('span.tag', 'manual')]] },
     { name: 'Time', by: one => -Date.parse(one.Time), show: one => time(one.Time) },
     { name: 'Node', show: one => one.Node },
-    { name: 'Size', class: 'end', show: one => one.IsDump ? 'dump' : size(one.SizeBytes ?? 0) },
+    { name: 'Size', class: 'end', show: one => one.IsDump ? 'dump' : one.IsEmpty ? 'empty' : size(one.SizeBytes ?? 0) },
     {
         name: 'Actions', isPlain: true, class: 'end',
         show: one => !one.IsDump

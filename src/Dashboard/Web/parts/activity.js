@@ -12,7 +12,7 @@ import { time } from './time.js';
 const verbs = {
     create: 'created', update: 'updated', remove: 'removed', move: 'moved', backup: 'backup started', restore: 'restored',
     verify: 'test restore started', deploy: 'deployed', rollback: 'rolled back', push: 'pushed',
-    abandon: 'abandoned', run: 'run started', rebalance: 'started', 'rebalance-cancel': 'cancelled',
+    'cancel-restore': 'restore cancelled', abandon: 'abandoned', run: 'run started', rebalance: 'started', 'rebalance-cancel': 'cancelled',
 };
 
 /** `activity` is the result of followActivity(). */

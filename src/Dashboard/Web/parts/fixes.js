@@ -5,7 +5,7 @@ import { acknowledge, endSilence, silence } from '../actions/problem.js';
 import { rollBack } from '../actions/rollback.js';
 import { promote, restart, resume, runNow, scale, setImage } from '../actions/service.js';
 import { setCommand, setConstraints, setHealthCheck, setPorts, setResources, setRoutePort, setVariable } from '../actions/settings.js';
-import { abandon, backUp, move, restore } from '../actions/volume.js';
+import { abandon, backUp, cancelRestore, move, restore } from '../actions/volume.js';
 import { live } from '../lib/live.js';
 import { nodePath, routePath, servicePath, stackPath, taskPath, volumePath } from '../lib/paths.js';
 import { needsPerson } from '../lib/problems.js';
@@ -70,6 +70,7 @@ const remedies = {
     },
     backUp: onVolume('Back up now', backUp),
     restore: onVolume('Restore', restore),
+    cancelRestore: onVolume('Cancel restore', cancelRestore),
     move: onVolume('Move', move),
     abandon: onVolume('Abandon', abandon),
     log: ({ Arguments: values }, service) => service

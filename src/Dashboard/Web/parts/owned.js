@@ -6,7 +6,18 @@ import { time } from './time.js';
 
 const nameOf = (row, id) => row.Names?.[id] ?? id;
 
-/** Its node, and the progress of a move. */
+/** A restore has been requested, and has neither failed nor put its data in place. */
+export const isRestoring = ({ Volume: { Restore: restore, Reset: reset, Origin: origin, Epoch: epoch, Status: status } }) =>
+    Boolean(restore && !restore.Error) || (reset ? reset.Origin?.Kind === 'restore' : origin?.Kind === 'restore' && status?.ActiveEpoch !== epoch);
+
+function restoreStep({ Status: status }) {
+    const { Bytes: bytes = 0, TotalBytes: total = 0 } = status?.Download ?? {};
+    if (!status?.Download)
+        return 'restoring';
+    return total > 0 ? `downloading a snapshot (${size(bytes)} of ${size(total)})` : 'reading the repository';
+}
+
+/** Its node, and the progress of a move or a restore. */
 export function ownedNode(row) {
     const { Primary: primary, Move: move, Status: status } = row.Volume;
     const progress = status?.Move?.Number === move?.Number && status?.Move || {};
@@ -15,7 +26,7 @@ export function ownedNode(row) {
     return [
         nodeLink(primary, nameOf(row, primary)),
         move && !move.IsCancelled && h('small', `moving to ${nameOf(row, move.Target)}`, step && ` (${step})`),
-        row.Volume.Restore && !row.Volume.Restore.Error && h('small', row.Volume.Restore.IsSwapping ? 'restoring' : 'downloading a snapshot'),
+        isRestoring(row) && h('small', restoreStep(row.Volume)),
     ];
 }
 

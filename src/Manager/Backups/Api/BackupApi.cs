@@ -5,7 +5,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Backups.Api;
 
-/// <summary><c>/orch/swarm/backup</c>, <c>/orch/swarm/restore</c> and <c>/orch/swarm/takeover</c>.</summary>
+/// <summary><c>/orch/swarm/backup</c>, <c>/orch/swarm/restore</c>, <c>/orch/swarm/resume</c> and <c>/orch/swarm/takeover</c>.</summary>
 internal sealed class BackupApi(ISwarmNode node, ClusterAccess access)
 {
     internal void Map(ApiRouter router)
@@ -13,7 +13,14 @@ internal sealed class BackupApi(ISwarmNode node, ClusterAccess access)
         router.MapFault(failure => failure is BackupException refused ? new ApiException(400, refused.Message, inner: refused) : null);
         router.Map("POST", "/orch/swarm/backup", Permission.Admin, BackUpAsync);
         router.Map("POST", "/orch/swarm/restore", Permission.Admin, RestoreAsync);
+        router.Map("POST", "/orch/swarm/resume", Permission.Admin, ResumeAsync);
         router.Map("POST", "/orch/swarm/takeover", Permission.Admin, TakeOverAsync);
+    }
+
+    private async Task ResumeAsync(ApiRequest request)
+    {
+        await access.ProposeAsync(new ResumeSwarm { At = access.Now }, request);
+        await request.ReplyAsync(200);
     }
 
     private async Task TakeOverAsync(ApiRequest request) =>

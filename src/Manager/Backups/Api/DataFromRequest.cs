@@ -80,7 +80,7 @@ internal sealed class DataFromRequest(ClusterAccess access, ApiRequest request)
         }
 
         var (fills, saved) = (new List<VolumeFill>(), usable.Values.OfType<SavedVolume>().ToList());
-        var backup = saved.Count == 0 ? null : StackBackupPlan.FindLatest(saved);
+        var backup = saved.Count == 0 ? null : StackBackupPlan.FindComplete(saved) ?? StackBackupPlan.FindLatest(saved);
         foreach (var target in targets)
         {
             if (!target.HasFileBackups || backup?.Snapshots.GetValueOrDefault(target.Source!.Name) is not { } snapshot)

@@ -1,25 +1,36 @@
+using Orchestrator.Manager.Backups.State;
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Apply;
+using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Backups.Dispatch;
 
-/// <summary>The holder of the right to create repositories for backups. It is needed for seconds, so it is not replicated.</summary>
-internal sealed class RepositoryLease
+/// <summary>Grants the right to create repositories for backups. The log has each holder first, so the next leader knows it.</summary>
+internal sealed class RepositoryLease(Cluster cluster, TimeProvider time)
 {
-    /// <summary>Frees the lock of a node that has died while it held it.</summary>
-    internal static readonly TimeSpan Duration = TimeSpan.FromMinutes(2);
+    private readonly AsyncLock turn = new();
 
-    private readonly Lock guard = new();
-    private (string Holder, TimeSpan Until)? held;
+    /// <summary>The holder while a manager's release cannot store it.</summary>
+    private RepositoryCreator? unstored;
 
     /// <summary>Returns whether the caller holds the lock now.</summary>
-    internal bool Apply(RepositoryLockRequest request, TimeSpan now)
+    /// <exception cref="ClusterUnavailableException">This manager does not lead.</exception>
+    internal async Task<bool> ApplyAsync(RepositoryLockRequest request, CancellationToken stop)
     {
-        lock (guard)
-        {
-            if (held is { } other && other.Holder != request.Holder && other.Until > now)
-                return false;
-            held = request.IsRelease ? null : (request.Holder, now + Duration);
-            return !request.IsRelease;
-        }
+        using var held = await turn.AcquireAsync(stop);
+        var (state, now) = (await cluster.FreshAsync(stop), cluster.Clock.Now(time));
+        var other = state.Swarm?.RepositoryCreator ?? unstored;
+        if (other?.Holder != request.Holder && now - other?.Since < RepositoryLockRequest.Duration)
+            return false;
+
+        var next = request.IsRelease ? null : new RepositoryCreator(request.Holder, now);
+        var isStored = ApplyRules.IsInForce(state, ClusterCapabilities.RepositoryCreators);
+        if (isStored)
+            await cluster.ProposeAsLeaderAsync(new SetRepositoryCreator(next) { At = now }, stop);
+        unstored = isStored ? null : next;
+        return next is not null;
     }
 }

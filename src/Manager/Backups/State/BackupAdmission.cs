@@ -5,7 +5,9 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.Users.State;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Streams;
 using Orchestrator.Shared.Volumes;
 
@@ -20,6 +22,9 @@ internal static class BackupAdmission
         {
             UpdateSwarm update => CheckSettings(state, update.Spec),
             RemoveSecret or RemoveStack => CheckRemoval(state, command),
+            BackUpVolume when state.IsPaused => [new("", ProblemTypes.PausedRefusal)],
+            CancelRestore => ClusterCapabilities.CancelledRestores.Check(state.Nodes.Values),
+            ResumeSwarm => ClusterCapabilities.Recoveries.Check(state.Nodes.Values),
             _ => [],
         };
         return [.. problems, .. CheckSharing(state, command)];

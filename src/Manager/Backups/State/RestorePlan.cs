@@ -14,6 +14,9 @@ public static class RestorePlan
     /// </summary>
     private const ulong IndexBump = 1_000_000_000;
 
+    /// <summary>A node that was off during more takeovers than this has to be told its manager.</summary>
+    private const int MaxPredecessors = 8;
+
     /// <summary>
     /// The former manager that the new host replaces, with its id and labels; null if none matches. It is the manager with the same
     /// address, because the workers accept only its id there, or else the one with the same host name.
@@ -33,9 +36,10 @@ public static class RestorePlan
                 AttachmentSteps.DetachAll(draft, manager.Id); // containers that were not the swarm's, on disks that are lost
             draft.Put(self with { CreatedAt = draft.Nodes.GetValueOrDefault(self.Id)?.CreatedAt ?? now });
             NodeSteps.ForceNewCluster(draft, force);
-            draft.Record(draft.Swarm! with { RestoredAt = now });
-            foreach (var service in draft.Services.Values)
-                ScheduleSteps.BeginAfterRestore(draft, service);
+
+            // Nodes follow a successor by themselves, but a restored backup only when an operator sends them.
+            draft.Record(draft.Swarm! with { RestoredAt = now, Predecessors = null });
+            PauseSteps.Pause(draft, self.Id);
             foreach (var task in draft.Tasks.OnNode(self.Id).Where(t => !t.Status.State.IsTerminal()))
                 draft.Put(
                     task, task with
@@ -47,15 +51,22 @@ public static class RestorePlan
                     });
         });
 
-    /// <summary>Makes a worker the only manager. Its tasks go on, and the former manager's disk may come back.</summary>
+    /// <summary>
+    /// Makes a worker the only manager. Its tasks go on, and the former manager's disk may come back. The other workers are unknown until
+    /// they have followed.
+    /// </summary>
     public static ClusterState TakeOver(ClusterState copy, NodeId worker, ManagerStatus status, DateTimeOffset now)
     {
         var self = copy.Nodes[worker] with { ManagerStatus = status };
         return Apply(copy, self, now, (draft, force) =>
         {
+            var former = draft.NodeIndex.Managers.Values.Select(node => MemberNumber.For(node.Id, node.ManagerStatus?.Member).Value);
+            List<ulong> predecessors = [.. (draft.Swarm!.Predecessors ?? []).Concat(former).TakeLast(MaxPredecessors)];
             draft.Put(self);
             NodeSteps.ForceNewCluster(draft, force);
-            draft.Record(draft.Swarm! with { RestoredAt = now });
+            draft.Record(draft.Swarm! with { RestoredAt = now, Predecessors = predecessors });
+            foreach (var other in draft.Nodes.Values.Where(node => node.Id != worker && node.Status.State == NodeState.Ready).ToList())
+                NodeSteps.SetState(draft, new(other.Id, NodeState.Unknown, "the node has not followed the takeover yet") { At = now });
         });
     }
 

@@ -25,7 +25,7 @@ internal static class ProgressDeadline
     private static readonly TimeSpan DefaultCheckInterval = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// Nodes report no progress of a download, nor of the check of a copy. Both are faster than this many bytes a second.
+    /// Nodes report no progress of the check of a copy, which is faster than this many bytes a second.
     /// </summary>
     private const long MinRate = 1 << 20;
 

@@ -139,7 +139,8 @@ internal sealed class CertificateReconciler(StepRunner runner, DateTimeOffset si
     /// <summary>Makes or registers the account if a name waits for it. Returns the time at which that can be tried.</summary>
     private DateTimeOffset? Register(ClusterState state, ref AcmeAccount? account, DateTimeOffset now, CancellationToken stop)
     {
-        if (registration is not null || AccountPlan.IsReady(state) || !IsAccountAwaited(state, now))
+        var mayRegister = registration is null && !state.IsPaused;
+        if (!mayRegister || AccountPlan.IsReady(state) || !IsAccountAwaited(state, now))
             return null;
         var config = state.Swarm!.Spec.Acme!;
         if (account is null)
@@ -172,7 +173,7 @@ internal sealed class CertificateReconciler(StepRunner runner, DateTimeOffset si
         ClusterState state, OrderedDictionary<string, SiteCertificate> edits, DateTimeOffset now, CancellationToken stop)
     {
         DateTimeOffset? wakeAt = null;
-        foreach (var step in Enum.GetValues<CertificateStep>())
+        foreach (var step in state.IsPaused ? [CertificateStep.Sign] : Enum.GetValues<CertificateStep>())
         {
             // Open orders come first, so that the authority never holds many of them.
             var waiting = queue.Waiting(step);

@@ -11,6 +11,7 @@ internal sealed class AddressRecordLoop(LeaderContext leader, IReadOnlyList<stri
 
     internal async Task RunAsync(CancellationToken stop)
     {
+        await leader.WaitUntilResumedAsync(stop);
         var nodes = new ServingNodes();
         while (true)
         {

@@ -41,8 +41,7 @@ internal static class PublicAddresses
         node.Status is { State: NodeState.Down } or { Stop.Stage: >= StopStage.Handover } or { DataRootFailedAt: not null }
         || !ProxyNodes.Includes(state, node) || HasFailingProxy(node);
 
-    internal static bool HasFailingProxy(Node node) => node.Status.Conditions.Any(condition =>
-        condition is { Type: ConditionTypes.ProxyFailing, Subject: not (ProxySubjects.Routes or ProxySubjects.Upgrade) });
+    internal static bool HasFailingProxy(Node node) => node.Status.Conditions.Any(condition => condition.StopsProxy());
 
     /// <summary>Whether a node in a planned stop waits for visitors to go to others. It then passes over all names.</summary>
     internal static bool DelayStop(ClusterState state, Node node, DateTimeOffset now)

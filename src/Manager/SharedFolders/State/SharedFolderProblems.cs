@@ -1,14 +1,24 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.Volumes.State;
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.SharedFolders;
 
 namespace Orchestrator.Manager.SharedFolders.State;
 
 /// <summary>The problems that only a shared folder has. Its nodes report those of its server and its mounts as conditions.</summary>
 internal static class SharedFolderProblems
 {
+    /// <summary>Whether the service's tasks run without their data. They wait in their calls, and report nothing.</summary>
+    internal static bool LacksData(ClusterState state, Service service) =>
+        SharedFolderMounts.Names(service.Spec.TaskTemplate).Any(name => IsAway(state, name));
+
+    /// <summary>Whether a client's condition only says that the folder's node is down. The volume has that problem.</summary>
+    internal static bool IsServerAway(ClusterState state, NodeCondition condition) =>
+        condition.Type == ConditionTypes.SharedFolderFailing && IsAway(state, condition.Subject);
+
     internal static IEnumerable<ClusterProblem> List(ClusterState state, OwnedVolume volume)
     {
         if (volume.Share is null)
@@ -23,4 +33,7 @@ internal static class SharedFolderProblems
                 VolumeReasons.Subject(volume), ("node", lacking[0]), ("more", lacking.Count > 1));
         }
     }
+
+    private static bool IsAway(ClusterState state, string folder) =>
+        state.Volumes.TryGetValue(folder, out var volume) && volume.PrimaryIfUp(state) is null;
 }

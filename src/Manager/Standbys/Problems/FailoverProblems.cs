@@ -1,6 +1,7 @@
 using System.Globalization;
 using Orchestrator.Manager.Previews.State;
 using Orchestrator.Manager.Problems;
+using Orchestrator.Manager.SharedFolders.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.State.Tasks;
@@ -43,7 +44,7 @@ internal static class FailoverProblems
     internal static ClusterProblem? Narrow(ClusterProblem failover, List<ClusterProblem> own)
     {
         var losses = own.FindAll(problem => IsLoss(problem) && problem.Argument("former") == failover.SubjectId);
-        return losses.Count == 0 ? null : Summarize(failover.SubjectId, losses, own, new([], [], [])) with
+        return losses.Count == 0 ? null : Summarize(failover.SubjectId, losses, own, new([], [], [], [])) with
         {
             Since = losses.Max(loss => loss.Since), SilencedUntil = failover.SilencedUntil, CausedBy = failover.CausedBy,
         };
@@ -101,27 +102,28 @@ internal static class FailoverProblems
     {
         var newest = ListNewest(losses);
         var (services, until) = (ListServices(state, node, newest), newest.Max(loss => TimeOf(loss, "until")));
-        var running = services.FindAll(service => service.ServiceStatus!.RunningTasks > 0);
+        var waiting = services.FindAll(service => SharedFolderProblems.LacksData(state, service));
+        var running = services.Except(waiting).Where(service => service.ServiceStatus!.RunningTasks > 0).ToList();
 
         // A node with a failed disk is up, so its tasks count as running although they may hang.
         var serving = running.FindAll(service => state.Tasks.OfService(service.Id)
             .Any(task => task.Status.State == TaskState.Running && !(task.NodeId == node && task.RunningSince < until)));
         var stranded = state.Nodes.GetValueOrDefault(node) is { DiskFailedAt: not null } ? running.Except(serving).ToList() : [];
-        var unserved = services.FindAll(OutageProblems.HasNoServingTask);
-        var problem = Summarize(node.Value, losses, open, new(serving, stranded, unserved));
+        var unserved = services.Except(waiting).Where(OutageProblems.HasNoServingTask).ToList();
+        var problem = Summarize(node.Value, losses, open, new(serving, stranded, unserved, waiting));
 
         // Its record says that it was announced. Only a later loss changes its start, and is announced again.
         var announced = state.ProblemRecords.GetValueOrDefault(problem.Key)?.Problem?.Since;
         return problem with
         {
             Since = losses.Select(loss => loss.Since).Append(announced).Max(),
-            Severity = unserved.Count > 0 ? ProblemSeverity.Critical : problem.Severity,
+            Severity = unserved.Count + waiting.Count > 0 ? ProblemSeverity.Critical : problem.Severity,
         };
     }
 
     private static ClusterProblem Summarize(string node, List<ClusterProblem> losses, List<ClusterProblem> open, ServiceOutcomes services)
     {
-        var (serving, stranded, unserved) = services;
+        var (serving, stranded, unserved, waiting) = services;
         var newest = ListNewest(losses);
         var earlier = losses.Except(newest).OrderByDescending(loss => loss.Argument("until"), StringComparer.Ordinal)
             .Select(loss => $"{loss.Subject} between {loss.Argument("from")} and {loss.Argument("until")}");
@@ -132,7 +134,8 @@ internal static class FailoverProblems
             ("serving", Join(serving.Select(service => service.Spec.Name))),
             ("stranded", Join(stranded.Select(service => service.Spec.Name))),
             ("unserved", Join(unserved.Select(service => service.Spec.Name))),
-            ("recovered", serving.Count > 0 && stranded.Count + unserved.Count == 0),
+            ("waiting", Join(waiting.Select(service => service.Spec.Name))),
+            ("recovered", serving.Count > 0 && stranded.Count + unserved.Count + waiting.Count == 0),
             ("from", newest.Min(loss => TimeOf(loss, "from"))), ("until", newest.Max(loss => TimeOf(loss, "until"))),
             ("volumes", Join(volumes)), ("many", volumes.Count > 1), ("earlier", OnlyCopyText.Join([.. earlier])),
             ("kept", Join(kept.Select(copy => copy.Argument("kept")).OfType<string>())),
@@ -169,5 +172,6 @@ internal static class FailoverProblems
     private static string Join(IEnumerable<string> names) => OnlyCopyText.Join([.. names.Order(StringComparer.Ordinal)]);
 
     /// <param name="Stranded">They have only tasks on the node's failed disk.</param>
-    private sealed record ServiceOutcomes(List<Service> Serving, List<Service> Stranded, List<Service> Unserved);
+    /// <param name="Waiting">Their shared folder is on a node that is down.</param>
+    private sealed record ServiceOutcomes(List<Service> Serving, List<Service> Stranded, List<Service> Unserved, List<Service> Waiting);
 }

@@ -122,6 +122,7 @@ internal static class CommandApplier
         {
             case InitSwarm init: SwarmSteps.Init(draft, init); break;
             case UpdateSwarm update: SwarmSteps.Update(draft, update); break;
+            case ResumeSwarm: PauseSteps.Resume(draft); break;
             case SetSecurity set: SwarmSteps.SetSecurity(draft, set); break;
             case UpdateNode update: NodeSteps.Update(draft, update); break;
             case RemoveNode remove: NodeSteps.Remove(draft, remove); break;
@@ -191,6 +192,8 @@ internal static class CommandApplier
             case BackUpVolume backup: VolumeBackupSteps.BackUp(draft, backup); break;
             case VerifyVolume verify: VolumeBackupSteps.Verify(draft, verify); break;
             case RecordSwarmBackup saved: SwarmSteps.RecordBackup(draft, saved); break;
+            case CancelRestore cancel: VolumeRequestSteps.CancelRestore(draft, cancel); break;
+            case SetRepositoryCreator set: SwarmSteps.SetRepositoryCreator(draft, set); break;
             case PromoteVolume promote: VolumePromotionSteps.Promote(draft, promote); break;
             case AdoptVolumeEpochs adopt: VolumeSteps.Adopt(draft, adopt); break;
             case RestoreVolume restore: VolumeBackupSteps.Restore(draft, restore); break;

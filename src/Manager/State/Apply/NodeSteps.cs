@@ -5,6 +5,7 @@ using Orchestrator.Manager.State.Replay;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.State.Apply;
@@ -87,6 +88,7 @@ internal static class NodeSteps
                 HeapLimitBytes = draft.Has(ApplyChanges.HeapLimits) ? command.Description.HeapLimitBytes : null,
                 Boot = draft.Has(ApplyChanges.NodeBoots) ? command.Description.Boot : null,
                 HasGlusterFs = draft.Has(ApplyChanges.SharedFolders) ? command.Description.HasGlusterFs : null,
+                NeedsVrrp2 = draft.Has(ClusterCapabilities.VrrpNeeds) ? command.Description.NeedsVrrp2 : null,
                 CsiInfo = draft.Has(ApplyChanges.ClusterVolumes) ? command.Description.CsiInfo : [],
                 UsedRanges = draft.Has(ApplyChanges.ComposeNetworks)
                     ? command.Description.UsedRanges

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Orchestrator.Manager.Backups.State;
 using Orchestrator.Manager.Routes.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Replay;
@@ -68,6 +69,12 @@ internal static class SwarmSteps
     {
         if (draft.Swarm is { Spec.Backup: not null } swarm)
             draft.Record(swarm with { BackupRepository = command.Repository });
+    }
+
+    internal static void SetRepositoryCreator(Draft draft, SetRepositoryCreator command)
+    {
+        if (draft.Swarm is { } swarm)
+            draft.Record(swarm with { RepositoryCreator = command.Creator });
     }
 
     internal static void SetSecurity(Draft draft, SetSecurity command)

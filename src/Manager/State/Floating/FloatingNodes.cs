@@ -1,35 +1,83 @@
+using System.Net;
+using System.Runtime.CompilerServices;
 using Orchestrator.Manager.Routes.State;
+using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Networking;
+using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.State.Floating;
 
 /// <summary>Decides which nodes may hold the floating addresses. Those nodes elect the holder themselves, without the managers.</summary>
 internal static class FloatingNodes
 {
-    /// <summary>A node that is drained, or whose proxy fails, may hold only an address for which no better node takes part.</summary>
-    internal static IReadOnlyList<string> ListAllowed(ClusterState state, NodeId id)
+    /// <summary>Longer than a handover and its report. After it, a holder that no member knows of is no member.</summary>
+    private static readonly TimeSpan ClaimDelay = TimeSpan.FromSeconds(15);
+
+    /// <summary>Each session asks, so the pass over all nodes is made once for a state.</summary>
+    private static readonly ConditionalWeakTable<ClusterState, Census> Censuses = [];
+
+    /// <summary>A node that is drained, or that cannot serve, may hold only an address for which no better node takes part.</summary>
+    internal static FloatingAssignment Assign(ClusterState state, NodeId id)
     {
         if (state.Swarm?.Spec.Floating is not { } config || !state.Nodes.TryGetValue(id, out var node) || !HasLabel(state, node))
-            return [];
-        return IsPreferred(state, node) ? config.Addresses : [.. config.Addresses.Where(address => !HasPreferred(state, address))];
+            return new();
+        var census = Censuses.GetValue(state, Count);
+        var allowed = config.Addresses.Where(address => IsPreferred(state, node) || !census.Preferred.Contains(address)).ToList();
+
+        // A drill may be on its original's LAN. A node that has outlived the managers goes on.
+        if (state.IsPaused)
+            allowed.RemoveAll(address => NodeFloatingAddress.Find(node, address) is null);
+        var unheld = state.IsPaused ? [] : allowed.FindAll(address => !census.Held.Contains(address));
+        return new() { Addresses = allowed, UsesVersion2 = census.UsesV2, Claims = [.. unheld.Select(Claim)] };
+
+        // A node's proxy outlives its daemon, and serves well until the node's tasks are replaced.
+        FloatingClaim Claim(string address) =>
+            new(address, ClaimDelay + (census.HeldByDown.Contains(address) ? NodeLoss.Timeout(state) : TimeSpan.Zero));
     }
 
-    /// <summary>Whether <see cref="ListAllowed"/> may differ for a node that has not changed itself.</summary>
+    /// <summary>Whether <see cref="Assign"/> may differ for a node that has not changed itself.</summary>
     internal static bool HaveInputsChanged(ClusterState before, ClusterState state) =>
         (before.Swarm?.Spec.Floating ?? state.Swarm?.Spec.Floating) is not null
-        && (!ReferenceEquals(before.Swarm, state.Swarm) || state.Nodes.ChangesSince(before.Nodes)
-            .Any(change => !ListPreferred(before, change.Before).SequenceEqual(ListPreferred(state, change.After))));
+        && (!ReferenceEquals(before.Swarm, state.Swarm)
+            || state.Nodes.ChangesSince(before.Nodes).Any(change => InputsOf(before, change.Before) != InputsOf(state, change.After)));
 
     /// <summary>Only the nodes with the proxies' label serve routes.</summary>
     internal static bool HasLabel(ClusterState state, Node node) => ProxyNodes.HasLabel(state.RouteIndex.Config, node);
 
-    private static bool HasPreferred(ClusterState state, string address) =>
-        state.Nodes.Values.Any(node => ListPreferred(state, node).Contains(address, StringComparer.Ordinal));
+    private static (bool, bool, bool?, bool, string)? InputsOf(ClusterState state, Node? node) =>
+        node is null ? null : (
+            IsPreferred(state, node), node.Status.State == NodeState.Down, node.Description?.NeedsVrrp2, KnowsVersion2([node]),
+            string.Join(' ', node.Description?.FloatingAddresses ?? []));
 
-    private static IEnumerable<string> ListPreferred(ClusterState state, Node? node) =>
-        node is not null && IsPreferred(state, node) ? NodeFloatingAddress.ListOf(node).Select(own => own.Address) : [];
+    private static Census Count(ClusterState state)
+    {
+        var nodes = state.Nodes.Values.ToList();
+        var labelled = nodes.FindAll(node => HasLabel(state, node));
+        var reports = (from node in nodes
+                       from own in node.Description?.FloatingAddresses.OfType<NodeFloatingAddress>() ?? []
+                       select (node, own)).ToLookup(report => report.node.Status.State == NodeState.Down);
+        return new(
+            Preferred: [.. reports[false].Where(report => IsPreferred(state, report.node)).Select(report => report.own.Address)],
+            Held: [.. reports[false].Where(report => report.own.IsHeld).Select(report => report.own.Address)],
+            HeldByDown: [.. reports[true].Where(report => report.own.IsHeld).Select(report => report.own.Address)],
+            UsesV2: labelled.Exists(node => node.Description?.NeedsVrrp2 == true) && KnowsVersion2(nodes));
+    }
+
+    private static bool KnowsVersion2(IEnumerable<Node> nodes) => !ClusterCapabilities.Vrrp2.Check(nodes).Any();
 
     private static bool IsPreferred(ClusterState state, Node node) =>
-        HasLabel(state, node) && node.Spec.Availability != NodeAvailability.Drain && !PublicAddresses.HasFailingProxy(node);
+        HasLabel(state, node) && node is { Spec.Availability: not NodeAvailability.Drain, Status.DataRootFailedAt: null }
+        && !PublicAddresses.HasFailingProxy(node) && !IsCutOff(node);
+
+    /// <summary>Both ends report a broken tunnel, so one of them does not show which node is at fault.</summary>
+    private static bool IsCutOff(Node node)
+    {
+        var broken = node.Status.Conditions.Where(one => one.Type == ConditionTypes.TunnelDown).Select(one => one.Subject).ToList();
+        return broken.Contains("") || broken.Count(subject => IPAddress.TryParse(subject, out _)) > 1;
+    }
+
+    /// <param name="Preferred">The addresses for which a preferred node takes part.</param>
+    private sealed record Census(HashSet<string> Preferred, HashSet<string> Held, HashSet<string> HeldByDown, bool UsesV2);
 }

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using System.Text;
+using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Masking;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
@@ -15,14 +16,17 @@ public sealed class ClusterMasks
     /// <summary>Each deploy makes new histories, so the masks are made again for a deploy, and not for each change of a task.</summary>
     private static readonly ConditionalWeakTable<object, ClusterMasks> Known = [];
 
-    private readonly (object Variables, object Nodes) source;
+    private readonly object variables;
     private readonly Dictionary<string, List<KeyValuePair<string, string>>> values = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, ValueMask> masks = new(StringComparer.Ordinal);
     private readonly ConditionalWeakTable<TaskSpec, List<string>> inSpecs = [];
 
+    /// <summary>A version of the nodes with the host names that the masks know. Any such version will do, so a race does no harm.</summary>
+    private BTreeMap<NodeId, Node> nodes;
+
     private ClusterMasks(ClusterState state)
     {
-        source = (state.StackEnvs, state.Nodes);
+        (variables, nodes) = (state.StackEnvs, state.Nodes);
         var names = new Lazy<string>(() => string.Join('\0', ListNames(state)));
         foreach (var stack in state.StackEnvs.Keys.Union(state.StackHistories.Keys, StringComparer.Ordinal))
         {
@@ -37,7 +41,7 @@ public sealed class ClusterMasks
 
     public static ClusterMasks For(ClusterState state)
     {
-        if (Known.TryGetValue(state.StackHistories, out var known) && known.source == (state.StackEnvs, state.Nodes))
+        if (Known.TryGetValue(state.StackHistories, out var known) && known.Fits(state))
             return known;
         var made = new ClusterMasks(state);
         Known.AddOrUpdate(state.StackHistories, made);
@@ -54,6 +58,18 @@ public sealed class ClusterMasks
     /// <summary>The values that a node gets with the spec anyway, as <c>NAME=VALUE</c>; null if it has none.</summary>
     internal IReadOnlyList<string>? ListIn(string? stack, TaskSpec spec) =>
         values.TryGetValue(stack ?? "", out var own) && inSpecs.GetValue(spec, _ => Find(own, spec)) is [_, ..] found ? found : null;
+
+    /// <summary>Of the nodes, only the host names count.</summary>
+    private bool Fits(ClusterState state)
+    {
+        var (known, next) = (nodes, state.Nodes);
+        if (!ReferenceEquals(variables, state.StackEnvs))
+            return false;
+        if (next.ChangesSince(known).Any(change => change.Before?.Description?.Hostname != change.After?.Description?.Hostname))
+            return false;
+        nodes = next;
+        return true;
+    }
 
     private ValueMask OfStacks(List<string> stacks) => stacks.Count == 0
         ? ValueMask.None

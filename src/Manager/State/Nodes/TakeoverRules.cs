@@ -1,3 +1,4 @@
+using Orchestrator.Manager.Backups.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compatibility;
 using static Orchestrator.Shared.Model.Problems.NodeFaults;
@@ -10,7 +11,7 @@ public static class TakeoverRules
     /// <summary>The workers that get copies of the state from this manager. Of several managers, another one takes over.</summary>
     public static List<Node> ListSuccessors(ClusterState state, NodeId manager) =>
         state.NodeIndex.Managers.Count == 1 && state.NodeIndex.Managers.ContainsKey(manager)
-            ? [.. state.Nodes.Values.Where(IsPrepared)]
+            ? [.. state.Nodes.Values.Where(node => IsPrepared(node) && PauseSteps.MayCall(state, node))]
             : [];
 
     /// <summary>The way on after the loss of one of two nodes, which is a manager; null in other clusters.</summary>

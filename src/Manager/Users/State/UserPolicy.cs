@@ -1,3 +1,4 @@
+using Orchestrator.Manager.Backups.State;
 using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
@@ -50,7 +51,7 @@ internal static class UserPolicy
     private static List<Problem> CheckCommand(
         UserSpec user, Command command, ClusterState before, ClusterState after, IEnumerable<ObjectChange> changes)
     {
-        if (user.Role == UserRole.Deployer && command is BackUpVolume or VerifyVolume or RestoreVolume
+        if (user.Role == UserRole.Deployer && command is BackUpVolume or VerifyVolume or RestoreVolume or CancelRestore
             && RightsFence.IsInForce(command.Rules))
             return [.. BackupRights.Refuse(before, user, (VolumeCommand)command).Select(refusal => new Problem("", refusal))];
         if (user.Role == UserRole.Deployer && FindStackOfSetting(command) is { } named)

@@ -1,4 +1,5 @@
 using Orchestrator.Manager.Api;
+using Orchestrator.Manager.Backups.State;
 using Orchestrator.Manager.Deploys.Api;
 using Orchestrator.Manager.ProjectFiles.Api;
 using Orchestrator.Manager.Standbys.State;
@@ -35,6 +36,8 @@ internal sealed class OwnedVolumeApi(ClusterAccess access)
         router.Map("POST", "/orch/volumes/{name}/promote", Permission.Admin, PromoteAsync);
         router.Map("POST", "/orch/volumes/{name}/restore", Permission.Deploy, async r => await ChangeAsync(r, await ReadRestoreAsync(r)));
         router.Map("POST", "/orch/volumes/{name}/restore/preview", Permission.Deploy, DryRunRestoreAsync);
+        router.Map("POST", "/orch/volumes/{name}/restore/cancel", Permission.Deploy,
+            r => ChangeAsync(r, new CancelRestore(r.Argument("name")) { At = access.Now }));
     }
 
     internal static VolumeOverview Describe(ClusterState state, OwnedVolume volume, DateTimeOffset now) => new()

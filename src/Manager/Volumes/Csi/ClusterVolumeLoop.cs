@@ -27,6 +27,7 @@ internal sealed class ClusterVolumeLoop(LeaderContext leader, ICsiController con
 
     internal async Task RunAsync(CancellationToken stop)
     {
+        await leader.WaitUntilResumedAsync(stop);
         await using var reconcilers = new KeyedWorkers<string>(stop);
         var work = new LoopWork("cluster volumes", leader.Time, leader.Log);
         isRunning = true;

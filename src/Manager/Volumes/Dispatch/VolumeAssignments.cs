@@ -1,4 +1,5 @@
 using Orchestrator.Manager.Backups.Dispatch;
+using Orchestrator.Manager.Previews.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Networking;
 using Orchestrator.Manager.Volumes.State;
@@ -28,6 +29,8 @@ internal static class VolumeAssignments
     {
         if (before.Volumes.Count + after.Volumes.Count == 0)
             return [];
+        if (before.IsPaused != after.IsPaused)
+            return after.Nodes.Keys;
         var edited = after.Volumes.ChangesSince(before.Volumes).Where(change => !IsSameForNodes(change.Before, change.After))
             .SelectMany(change => (change.Before?.Nodes ?? []).Concat(change.After?.Nodes ?? []));
         var readdressed = after.Nodes.ChangesSince(before.Nodes).Where(change => Address(change.Before) != Address(change.After))
@@ -39,8 +42,16 @@ internal static class VolumeAssignments
             .Where(volume => secrets.Any(name => volume.Policy.Backup?.UsesSecret(name) == true
                 || volume.Restore?.From.UsesSecret(name) == true));
         return edited.Concat(readdressed).Concat(withSecrets.SelectMany(volume => volume.Nodes))
-            .Concat(FollowersOfDatabases(before, after));
+            .Concat(FollowersOfDatabases(before, after)).Concat(ServersOfPreviews(before, after));
     }
+
+    /// <summary>Stacks seldom become previews or cease to be, so this pass over the volumes needs no index.</summary>
+    private static IEnumerable<NodeId> ServersOfPreviews(ClusterState before, ClusterState after) =>
+        from change in after.Lifetimes.ChangesSince(before.Lifetimes)
+        where StackLifetime.IsPreview(before, change.Key) != StackLifetime.IsPreview(after, change.Key)
+        from volume in after.Volumes.Values
+        where volume.Share is not null && volume.Stack == change.Key
+        select volume.Primary;
 
     private static IEnumerable<NodeId> FollowersOfDatabases(ClusterState before, ClusterState after)
     {
@@ -54,17 +65,24 @@ internal static class VolumeAssignments
         return edited.Concat(onNodes).SelectMany(new DatabaseOrderPlan(after).ListFollowers);
     }
 
-    /// <summary>Of the status, nodes need only the active epoch: the source of a move is kept for a time after it.</summary>
+    /// <summary>Of the status, nodes need a folder's growth, and the active epoch, from which a move's source expires.</summary>
     private static bool IsSameForNodes(OwnedVolume? before, OwnedVolume? after) => before is not null && after is not null
-        && before.Status.ActiveEpoch == after.Status.ActiveEpoch
+        && (before.Status.ActiveEpoch, before.Status.OvergrownAt) == (after.Status.ActiveEpoch, after.Status.OvergrownAt)
         && StateJson.Same(before with { Status = after.Status, Revision = after.Revision }, after, StateJson.OwnedVolume);
 
     private static VolumeAssignment ForPrimary(ClusterState state, OwnedVolume volume, DatabaseOrderPlan order) => new()
     {
-        Volume = volume,
+        Volume = state.IsPaused ? WithoutBackups(volume) : volume,
+        IsOfPreview = volume.Share is not null && StackLifetime.IsOfPreview(state, volume.Options?.Labels),
         EarlierBackups = order.ListEarlier(volume),
         BackupPassword = Payload(state, volume.Policy.Backup?.Password),
         BackupEnv = Payload(state, volume.Policy.Backup?.Env),
+    };
+
+    /// <summary>A paused cluster only reads its repositories, and only on request.</summary>
+    private static OwnedVolume WithoutBackups(OwnedVolume volume) => volume.Policy.Backup is not { } backup ? volume : volume with
+    {
+        Policy = volume.Policy with { Backup = backup with { Schedule = null, Verify = null } }, BackupRequest = 0,
     };
 
     /// <summary>The primary sends copies. Any node calls the holder of a copy's writes before it deletes that copy.</summary>

@@ -1,7 +1,9 @@
 using Orchestrator.Manager.Dispatch;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
@@ -21,11 +23,18 @@ internal sealed class VolumeReportWriter(Cluster cluster, Func<RpcException> not
         .. from report in reports
            let volume = VolumeReports.FindRecord(state, report)
            where volume is not null
-           let limited = VolumeReports.Limit(volume, report)
+           let limited = VolumeReports.Limit(volume, KeepStorable(state, report))
            where VolumeReports.Merge(state, volume, node, limited) is not { } merged
                || !StateJson.Same(volume, merged, StateJson.OwnedVolume)
            select new NodeVolumeReport(node, limited),
     ];
+
+    /// <summary>An older manager would drop the observations, and its record would then have another revision.</summary>
+    private static VolumeReport KeepStorable(ClusterState state, VolumeReport report) =>
+        ApplyRules.IsInForce(state, ClusterCapabilities.VolumeObservations) ? report : report with
+        {
+            Download = null, LateWrites = null, Status = report.Status is { } status ? status with { OvergrownAt = null } : null,
+        };
 
     internal Task RunAsync(CancellationToken stop) => writer.RunAsync(stop);
 

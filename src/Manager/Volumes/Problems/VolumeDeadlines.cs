@@ -4,12 +4,16 @@ using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Settings;
 
 namespace Orchestrator.Manager.Volumes.Problems;
 
 /// <summary>Follows the progress of the volumes' moves, restores and promotions.</summary>
 internal sealed class VolumeDeadlines
 {
+    /// <summary>A download without progress is a problem after this time. Its node ends it some minutes later.</summary>
+    private static readonly TimeSpan DownloadStall = LongWaits.FromSeconds(60);
+
     private readonly Dictionary<string, ProgressMark> marks = new(StringComparer.Ordinal);
 
     /// <summary>The volumes that had an operation when they were last seen. Those that are gone are forgotten.</summary>
@@ -32,7 +36,8 @@ internal sealed class VolumeDeadlines
         var (move, restore) = (volume.Move, volume.Restore);
         var stage = string.Join(
             ' ', volume.Epoch, move?.Target, move?.IsStopping, move?.IsFinal, restore?.Id, restore?.IsDownloaded, volume.Reset is null);
-        var mark = ProgressMark.Next(marks.GetValueOrDefault(volume.Name), stage, volume.Status.Move?.CopiedBytes ?? 0, now);
+        var count = (volume.Status.Move?.CopiedBytes ?? 0) + (volume.Status.Download?.Steps ?? 0);
+        var mark = ProgressMark.Next(marks.GetValueOrDefault(volume.Name), stage, count, now);
         marks[volume.Name] = mark;
         var deadline = mark.At + ProgressDeadline.For(volume);
         return new(kind, volume.Name) { Deadline = deadline, IsStalled = now >= deadline };
@@ -42,11 +47,18 @@ internal sealed class VolumeDeadlines
     internal List<ClusterProblem> ListProblems(ClusterState state, OwnedVolume volume, DateTimeOffset now)
     {
         var problems = VolumeProblems.List(state, volume, now);
-        if (Observe(volume, now) is { IsStalled: true } operation && volume.IsUsed
-            && !problems.Exists(problem => problem.Severity == ProblemSeverity.Critical && !problem.IsPast))
+        var isExplained = problems.Exists(problem => problem is { Severity: ProblemSeverity.Critical, IsPast: false });
+        if (Observe(volume, now) is not { } operation || isExplained)
+            return problems;
+        var since = marks[volume.Name].At;
+        if (volume is { IsRestoring: true, Status.Download: not null } && now - since >= DownloadStall)
+        {
+            problems.Add(ProblemTypes.VolumeRestoreStalled.On(VolumeReasons.Subject(volume), ("since", since)));
+        }
+        else if (operation.IsStalled && volume.IsUsed)
         {
             problems.Add(ProblemTypes.VolumeStalled.On(
-                VolumeReasons.Subject(volume), ("operation", operation.Kind.ToString().ToLowerInvariant()), ("since", marks[volume.Name].At),
+                VolumeReasons.Subject(volume), ("operation", operation.Kind.ToString().ToLowerInvariant()), ("since", since),
                 ("node", VolumeReasons.Hostname(state, volume.Primary))));
         }
 

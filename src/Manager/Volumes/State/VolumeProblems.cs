@@ -29,7 +29,8 @@ internal static class VolumeProblems
     [
         .. new[]
         {
-            volume.IsUsed && volume.PinsTasks(state) ? FindLoss(state, volume) : null, FindFailoverProblem(state, volume, now),
+            volume.IsUsed && (volume.Share is not null || volume.PinsTasks(state)) ? FindLoss(state, volume) : null,
+            FindFailoverProblem(state, volume, now),
             FindFilesProblem(volume),
             FindError(state, volume), FindMoveFailure(state, volume), FindStay(state, volume),
         }.OfType<ClusterProblem>(),
@@ -88,7 +89,11 @@ internal static class VolumeProblems
                 yield return VolumeWritesLost.On(
                     Subject(volume), part, ("from", from), ("until", volume.MissingUntil()), ("snapshot", newer?.Snapshot),
                     ("saved", newer?.SnapshotTime), ("epoch", volume.Epoch - 1), ("former", former?.Value),
-                    ("node", former is { } node ? FormerName(state, volume, node, fenced) : null)) with { Since = fenced };
+                    ("node", former is { } node ? FormerName(state, volume, node, fenced) : null)) with
+                {
+                    // A longer gap is a new event, also after the first one was acknowledged.
+                    Since = volume.Origin.LateWrites is { FoundAt: var found } && found > fenced ? found : fenced,
+                };
             }
 
             if (volume.Status.Damage is { } damage)

@@ -27,6 +27,10 @@ internal static class VolumeReports
             volume = volume with { Restore = restore with { IsDownloaded = report.Restore.IsDownloaded, Error = report.Restore.Error } };
         if (report.HasEqualCopy && volume.Origin.From == node)
             volume = volume with { Origin = volume.Origin with { LostNothing = true } };
+        if (report.LateWrites is { } late && volume.Origin.From == node)
+            volume = volume with { Origin = volume.Origin with { LateWrites = late } };
+        if (node == (volume.Restore is { Error: null, Node: { } downloader } ? downloader : volume.Primary))
+            volume = volume with { Status = volume.Status with { Download = report.Download } };
         if (report.StoppedNodes is { } stopped)
             volume = volume.WithKnownStops(node, stopped);
         if (node != volume.Primary)
@@ -84,6 +88,7 @@ internal static class VolumeReports
         DataFrom = reported.DataFrom ?? volume.Status.DataFrom,
         SizeBytes = reported.SizeBytes ?? volume.Status.SizeBytes,
         Move = reported.Move?.Number == volume.Move?.Number ? reported.Move : volume.Progress,
+        Download = volume.Status.Download,
         Backup = reported.Backup ?? volume.Status.Backup,
         Verification = reported.Verification ?? volume.Status.Verification,
         Repair = reported.Repair ?? volume.Status.Repair,

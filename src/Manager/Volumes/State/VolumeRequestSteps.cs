@@ -1,3 +1,4 @@
+using Orchestrator.Manager.Backups.State;
 using Orchestrator.Manager.SharedFolders.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
@@ -43,7 +44,7 @@ internal static class VolumeRequestSteps
         foreach (var other in group.Volumes)
         {
             if (!leaving.Contains(other))
-                VolumeSteps.Put(draft, other.Move is null ? CancelRestore(draft.State, other, command) : VolumeEdits.Cancel(other));
+                VolumeSteps.Put(draft, other.Move is null ? Stay(draft.State, other, command) : VolumeEdits.Cancel(other));
             else if (other.Move is { } move && other.TargetNode == command.Node)
                 VolumeSteps.Put(draft, other with { Move = move with { BytesPerSecond = command.BytesPerSecond, IsRequested = true } });
             else
@@ -51,6 +52,22 @@ internal static class VolumeRequestSteps
         }
 
         draft.RecordChange(new VolumeAction("move", volume.Name));
+    }
+
+    internal static void CancelRestore(Draft draft, CancelRestore command)
+    {
+        if (Find(draft, command) is not { } volume)
+            return;
+        var restoring = new VolumeGroup(draft.State, volume).Volumes.Where(one => one.IsRestoring).ToList();
+        var isUndone = restoring.TrueForAll(one => !TakeBackRestore(draft.State, one).IsRestoring);
+        if (restoring.Count == 0)
+            draft.Refuse(RefusalKind.Conflict, $"volume {volume.Name} is not being restored");
+        else if (!isUndone)
+            draft.Refuse(RefusalKind.Conflict, $"volume {volume.Name} has no former data to go back to. Restore another snapshot, or "
+                + $"let it begin empty with \"orch volume abandon {volume.Name}\"");
+        foreach (var one in draft.Refused is null ? restoring : [])
+            VolumeSteps.Put(draft, TakeBackRestore(draft.State, one));
+        draft.RecordChange(new VolumeAction("cancel-restore", volume.Name));
     }
 
     /// <summary>The data that tasks can use is never given up: the request would empty a database that works.</summary>
@@ -120,11 +137,16 @@ internal static class VolumeRequestSteps
         draft.RecordChange(new VolumeAction("move", command.Name));
     }
 
+    /// <summary>A move to the primary takes back the request for the named volume, and the restore of its group.</summary>
+    private static OwnedVolume Stay(ClusterState state, OwnedVolume volume, MoveVolume command)
+    {
+        var isMeant = volume.Name == command.Name || volume.Restore is { IsDownloading: true } or { IsSwapping: true };
+        return volume.Primary == command.Node && isMeant ? TakeBackRestore(state, volume) : volume;
+    }
+
     /// <summary>A restore that has not succeeded is taken back, if the primary still has the former data under the volume's name.</summary>
-    private static OwnedVolume CancelRestore(ClusterState state, OwnedVolume volume, MoveVolume command) =>
-        volume.Primary != command.Node ? volume
-        : volume.Restore is { IsDownloading: true } restore ? volume with { Restore = restore with { Error = "it was cancelled" } }
-        : volume.Name != command.Name && volume.Restore is not { IsSwapping: true } ? volume
+    private static OwnedVolume TakeBackRestore(ClusterState state, OwnedVolume volume) =>
+        volume.Restore is { IsDownloading: true } restore ? volume with { Restore = restore with { Error = "it was cancelled" } }
         : VolumeEdits.FindReplaced(volume) is not { } former ? volume with { Reset = null }
         : VolumeEdits.BeginEpoch(
             state, volume with { FormerCopies =

@@ -48,6 +48,37 @@ public static class ClusterCapabilities
         StoredProperties = ["Header.Release"],
     });
 
+    /// <summary>A restore and a takeover leave one manager, and no older one can join it.</summary>
+    public static ClusterCapability Recoveries { get; } = Add(new("a restored cluster's pause", Release16, CapabilityScope.Managers)
+    {
+        StoredProperties = ["(kind=swarm-resume)", "Swarm.IsPaused", "Swarm.Predecessors"],
+    });
+
+    /// <summary>An older leader keeps the holder in its memory.</summary>
+    public static ClusterCapability RepositoryCreators { get; } = Add(new("a repository's creator", Release16, CapabilityScope.Managers)
+    {
+        StoredProperties = ["(kind=repository-creator-set)", "Swarm.RepositoryCreator"],
+    });
+
+    public static ClusterCapability CancelledRestores { get; } = Add(new("cancelling a restore", Release16, CapabilityScope.Managers)
+    {
+        StoredProperties = ["(kind=volume-restore-cancel)"],
+    });
+
+    /// <summary>A download's progress, a former primary's late writes, and the growth of a shared folder beyond a limit.</summary>
+    public static ClusterCapability VolumeObservations { get; } = Add(new("a volume's observations", Release16, CapabilityScope.Managers)
+    {
+        StoredProperties = ["Report.Download", "Status.Download", "Report.LateWrites", "Origin.LateWrites", "Status.OvergrownAt"],
+    });
+
+    /// <summary>All nodes in one election have to use the same version.</summary>
+    public static ClusterCapability Vrrp2 { get; } = Add(new("version 2 of VRRP", Release16, CapabilityScope.AllNodes));
+
+    public static ClusterCapability VrrpNeeds { get; } = Add(new("a node's need for VRRP 2", Release16, CapabilityScope.Managers)
+    {
+        StoredProperties = ["Description.NeedsVrrp2"],
+    });
+
     private static ClusterCapability Add(ClusterCapability capability)
     {
         Entries.Add(capability);

@@ -4,7 +4,7 @@ using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Shared.Model.Networking;
 
-/// <summary>Addresses on the LAN that one living node at a time holds: those of the cluster, or those that one node may hold.</summary>
+/// <summary>Addresses on the LAN that one living node at a time holds.</summary>
 public sealed record FloatingConfig
 {
     /// <summary>At most one of each family.</summary>

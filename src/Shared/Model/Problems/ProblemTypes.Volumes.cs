@@ -151,6 +151,21 @@ public static partial class ProblemTypes
         Remedies = "volume acknowledge", IsPast = true,
     });
 
+    public static ProblemType VolumeRestoreStalled { get; } = Add(new(
+        Warning, "the restore of volume {name} makes no progress", "the download for volume {name} has read nothing since {since}")
+    {
+        Advice = "check the repository's storage, or cancel the restore", Command = "orch volume restore --cancel {name}",
+        Remedies = "cancelRestore volume", Needs = Resources.WorkingHost,
+    });
+
+    public static ProblemType VolumeStalled { get; } = Add(new(
+        Warning, Title + " makes no progress", "the {operation} of " + Title + " has made no progress since {since}")
+    {
+        Advice = "the cluster keeps retrying. \"orch volume move {name} {node}\" cancels a move or a restore",
+        Command = "orch volume inspect {name}", Remedies = "move volume",
+        Needs = Resources.WorkingHost,
+    });
+
     public static ProblemType StandbyImpossible { get; } = Volume(
         "is missing a standby copy", "volume {name} has {count} of {copies} standby copies",
         "add an active node that satisfies the constraints of its services", "nodes").Depends(Resources.SpareNode);

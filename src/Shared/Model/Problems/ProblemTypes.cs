@@ -6,6 +6,10 @@ namespace Orchestrator.Shared.Model.Problems;
 /// <summary>The table of problems. A row's name is its code, which scripts read: a released code stays.</summary>
 public static partial class ProblemTypes
 {
+    /// <summary>The refusal of a backup in a cluster with the problem <see cref="ClusterPaused"/>.</summary>
+    public const string PausedRefusal =
+        "this cluster was restored, and makes no backup while its original may still run. If that is gone for good, run: orch swarm resume";
+
     /// <summary>Replaces the advice of a problem that <see cref="ClusterProblem.MayBeSlow"/>.</summary>
     internal const string SlowAdvice = "[cpu?give node {cpu} more CPU, or reduce its load. ][clock?check the clocks of all hosts. ]"
         + "A host that still runs then comes back by itself, with its data";
@@ -23,7 +27,7 @@ public static partial class ProblemTypes
 
     private const string FailoverOutcome = "[serving?the failover has brought back {serving}; ]"
         + "[stranded?no replica of {stranded} has left the failed disk; ][unserved?no replica of {unserved} is serving; ]"
-        + "the writes between {from} and {until} are missing in volume[many?s] {volumes}"
+        + "[waiting?the shared folder of {waiting} is away; ]the writes between {from} and {until} are missing in volume[many?s] {volumes}"
         + "[earlier?; earlier failovers of this node lost the writes of {earlier}]";
 
     // It has no initialiser, because those of the three files run in no defined order. Only the rows' initialisers change it.
@@ -42,6 +46,14 @@ public static partial class ProblemTypes
             + "[majority?the other managers may have a leader. Check that they reach this one at its advertised address]"
             + "[pair?. \"orch swarm takeover\" does that, and also promotes this node's standby copies]",
         Remedies = "nodes", Aspect = "leader",
+    });
+
+    public static ProblemType ClusterPaused { get; } = Add(new(
+        Critical, "the cluster is paused since its restore",
+        "it makes no backups, runs no schedules or watches, sends no alerts, and leaves DNS records, certificates, the floating address "
+        + "and cluster volumes alone")
+    {
+        Advice = "resume it if its original is gone for good. Never resume a drill", Command = "orch swarm resume",
     });
 
     public static ProblemType QuorumAtRisk { get; } = Add(new(
@@ -329,14 +341,6 @@ public static partial class ProblemTypes
     {
         Advice = "the cluster keeps waiting. Fix the cause, or roll the change back", Command = "orch service ps {name}",
         Remedies = "log versions", Needs = Resources.Tasks,
-    });
-
-    public static ProblemType VolumeStalled { get; } = Add(new(
-        Warning, Title + " makes no progress", "the {operation} of " + Title + " has made no progress since {since}")
-    {
-        Advice = "the cluster keeps retrying. \"orch volume move {name} {node}\" cancels a move, or the download of a restore",
-        Command = "orch volume inspect {name}", Remedies = "move volume",
-        Needs = Resources.WorkingHost,
     });
 
     public static bool Contains(string code) => rows!.ContainsKey(code);

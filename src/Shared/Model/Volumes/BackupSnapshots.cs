@@ -66,6 +66,9 @@ public sealed record BackupSnapshot
 {
     public const string DumpFile = "dump";
 
+    /// <summary>The only file in the snapshot of an empty volume, because restic refuses a snapshot without any.</summary>
+    public const string Placeholder = ".orch-empty";
+
     [JsonPropertyName("ID")] public required string Id { get; init; }
 
     /// <summary>The name of its volume.</summary>
@@ -91,6 +94,9 @@ public sealed record BackupSnapshot
 
     /// <summary>Its history began without data.</summary>
     public bool BeganEmpty { get; init; }
+
+    /// <summary>The volume had no files. A restore leaves the <see cref="Placeholder"/> out.</summary>
+    public bool IsEmpty { get; init; }
 
     /// <summary>restic could not read some files.</summary>
     public bool IsIncomplete { get; init; }

@@ -93,6 +93,11 @@ public sealed record OwnedVolume
     [JsonIgnore]
     public bool IsActive => Status.ActiveEpoch == Epoch;
 
+    /// <summary>A restore has been requested, and has neither failed nor put its data in place.</summary>
+    [JsonIgnore]
+    public bool IsRestoring => Restore is { IsDownloading: true }
+        || (Reset is { } reset ? reset.Origin.Kind == VolumeOriginKind.Restore : Origin.Kind == VolumeOriginKind.Restore && !IsActive);
+
     /// <summary>Some service mounts it, as a user or as a shared folder.</summary>
     [JsonIgnore]
     public bool IsUsed => Users.Count > 0 || Share is not null;
@@ -171,9 +176,15 @@ public sealed record VolumeOrigin
     /// <summary>That node has found its data equal to the copy that has taken over.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool LostNothing { get; init; }
 
+    /// <summary>That node has gone on writing after the failover, as a replaced manager in a partition does.</summary>
+    public LateWrites? LateWrites { get; init; }
+
     /// <summary>For a move with <see cref="VolumeMove.LeavesFullDisk"/>.</summary>
     public FullDiskMove? FullDisk { get; init; }
 }
+
+/// <summary>The last write in a former primary's copy, and the time at which that node has found it. Both are by its clock.</summary>
+public sealed record LateWrites(DateTimeOffset Until, DateTimeOffset FoundAt);
 
 /// <summary>The source of a move off a full disk, and the leader's time at which the move ended.</summary>
 public sealed record FullDiskMove(NodeId Node, DateTimeOffset At);

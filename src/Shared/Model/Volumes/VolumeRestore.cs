@@ -42,6 +42,12 @@ public sealed record VolumeRestore
     public VolumeReset ToReset() => new() { Origin = new() { Kind = VolumeOriginKind.Restore, Snapshot = Snapshot }, Node = Node };
 }
 
+/// <summary>The progress of a restore's download.</summary>
+/// <param name="Bytes">Those that are written. When all are, restic verifies them.</param>
+/// <param name="TotalBytes">0 while restic still reads the repository's index.</param>
+/// <param name="Steps">Grows whenever restic has read more data, also while it writes none.</param>
+public sealed record DownloadProgress(long Bytes, long TotalBytes, long Steps);
+
 /// <summary>A further volume of a restore, with its snapshot of the same instant.</summary>
 /// <param name="SourceVolume">The volume of which the snapshot was made; null: this one.</param>
 public sealed record RestorePart(string Name, string Snapshot, string? SourceVolume = null);

@@ -42,6 +42,15 @@ public sealed record VolumeStatus
     public VolumeFilesStatus? Files { get; init; }
     public long? SizeBytes { get; init; }
     public MoveProgress? Move { get; init; }
+
+    /// <summary>From the node that downloads a snapshot, which need not be the primary.</summary>
+    public DownloadProgress? Download { get; init; }
+
+    /// <summary>
+    /// The last time that a shared folder has grown beyond its disk's floor or its quota. Every node pauses the containers that could
+    /// write it then, and resumes them when this is null.
+    /// </summary>
+    public DateTimeOffset? OvergrownAt { get; init; }
     public IReadOnlyList<StandbyStatus> Standbys { get; init => field = value ?? []; } = [];
     public BackupStatus? Backup { get; init; }
 

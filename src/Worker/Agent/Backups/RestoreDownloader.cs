@@ -17,8 +17,11 @@ internal sealed class RestoreDownloader(VolumeContext volume)
 {
     private static readonly Backoff Retry = new() { First = TimeSpan.FromSeconds(1), Max = TimeSpan.FromSeconds(30) };
 
+    private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(1);
+
     private readonly VolumeServices services = volume.Services;
     private volatile Failure? failure;
+    private volatile Running? running;
 
     /// <summary>Held while restic writes into the volume's folder.</summary>
     internal AsyncLock Lock { get; } = new();
@@ -36,6 +39,9 @@ internal sealed class RestoreDownloader(VolumeContext volume)
 
     /// <summary>The reason why the last attempt at the record's download has failed.</summary>
     internal string? ErrorOf(VolumeRole? role) => failure is { } known && known.Key == KeyOf(role) ? known.Message : null;
+
+    /// <summary>Null unless the record's download runs.</summary>
+    internal DownloadProgress? ProgressOf(VolumeRole? role) => running is { } known && known.Key == KeyOf(role) ? known.Progress : null;
 
     internal async Task RunAsync(CancellationToken stop)
     {
@@ -85,11 +91,7 @@ internal sealed class RestoreDownloader(VolumeContext volume)
             var (record, restore) = (role.Record, role.Record.Restore is { Error: null } own ? own : null);
             using var restic = new ResticClient(services.Restic, AccessOf(role, restore));
             var reader = new BackupReader(restic, restore?.SourceVolume ?? record.Name) { Spare = volume.Folder.Spare };
-            var lineage = BackupLineage.From(record.Id, record.Status.Backup);
-            var (snapshot, _) = await reader.ChooseAsync(restore?.Snapshot ?? record.Origin.Snapshot, lineage, stop);
-            if (SnapshotChoice.RefuseDump(snapshot, record.Name, record.IsUsed) is { } refusal)
-                throw new ResticException(refusal);
-            await volume.Folder.DownloadAsync(folder => reader.RestoreAsync(snapshot, folder, stop));
+            var snapshot = await ReportUntilAsync(DownloadAsync(reader, record, restore, stop), key, restic, reader, stop);
             volume.State.Update(state => state with { Download = new(key, snapshot.Time) });
             failure = null;
         }
@@ -101,6 +103,34 @@ internal sealed class RestoreDownloader(VolumeContext volume)
 
         volume.Wake();
         return failure is null;
+    }
+
+    private async Task<BackupSnapshot> DownloadAsync(
+        BackupReader reader, OwnedVolume record, VolumeRestore? restore, CancellationToken stop)
+    {
+        var lineage = BackupLineage.From(record.Id, record.Status.Backup);
+        var (snapshot, _) = await reader.ChooseAsync(restore?.Snapshot ?? record.Origin.Snapshot, lineage, stop);
+        if (SnapshotChoice.RefuseDump(snapshot, record.Name, record.IsUsed) is { } refusal)
+            throw new ResticException(refusal);
+        await volume.Folder.DownloadAsync(folder => reader.RestoreAsync(snapshot, folder, stop));
+        return snapshot;
+    }
+
+    /// <summary>Publishes the progress until the download has ended.</summary>
+    private async Task<BackupSnapshot> ReportUntilAsync(
+        Task<BackupSnapshot> download, string key, ResticClient restic, BackupReader reader, CancellationToken stop)
+    {
+        var meter = new DownloadMeter();
+        while (await Task.WhenAny(download, Task.Delay(ProgressInterval, services.Time, stop)) != download && !stop.IsCancellationRequested)
+        {
+            if (!meter.Add(restic.Usage, reader.TotalBytes) && running is not null)
+                continue;
+            running = new(key, meter.Progress);
+            volume.Wake();
+        }
+
+        running = null;
+        return await download;
     }
 
     /// <summary>restic's errors name the repository, and the deployers of the new volume read this text.</summary>
@@ -117,4 +147,6 @@ internal sealed class RestoreDownloader(VolumeContext volume)
     }
 
     private sealed record Failure(string Key, string Message);
+
+    private sealed record Running(string Key, DownloadProgress Progress);
 }

@@ -1,5 +1,6 @@
 using Orchestrator.Worker.Agent.Standbys;
 using Orchestrator.Worker.Agent.Volumes;
+using Orchestrator.Worker.Volumes.Owned;
 using Orchestrator.Worker.Volumes.Replication;
 
 namespace Orchestrator.Worker.Agent.Replication;
@@ -31,6 +32,9 @@ internal interface ICopyEngine
     Task<bool> IsEqualAsync(VolumeContext volume, CopyComparison comparison, CancellationToken stop);
 
     Task<long> MeasureAsync(VolumeContext volume, CancellationToken stop);
+
+    /// <inheritdoc cref="LastWrite.FindAsync"/>
+    Task<DateTimeOffset> FindLastWriteAsync(string tree, CancellationToken stop);
 }
 
 /// <summary>Leaves the work to <see cref="VolumeSender"/> and <see cref="ReceivedCopy"/>.</summary>
@@ -68,4 +72,6 @@ internal sealed class CopyEngine(TimeProvider time) : ICopyEngine
         comparison.SnapshotTime, stop);
 
     public Task<long> MeasureAsync(VolumeContext volume, CancellationToken stop) => volume.Services.Store.SizeAsync(volume.Name, stop);
+
+    public Task<DateTimeOffset> FindLastWriteAsync(string tree, CancellationToken stop) => LastWrite.FindAsync(tree, stop);
 }

@@ -71,6 +71,7 @@ internal sealed class SharedFolderAgent(SharingHost host, VolumeServices service
         var roles = listRoles().Where(RelayPlan.Mounts).ToDictionary(role => role.Record.Name, StringComparer.Ordinal);
         if (roles.Count == 0 && !Directory.Exists(host.Paths.Root))
             return null;
+        await host.HoldWriters(roles.Values.Select(role => role.Record), stop);
         foreach (var volume in host.Servers.List().Where(name => roles.GetValueOrDefault(name) is not { IsPrimary: true }).ToList())
             await StopServerAsync(volume);
         var relay = await ConfigureRelayAsync(stop);

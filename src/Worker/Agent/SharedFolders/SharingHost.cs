@@ -1,4 +1,5 @@
 using System.Net;
+using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Shared.Security;
 using Orchestrator.Worker.Engine.Containers;
 using Orchestrator.Worker.Engine.SharedFolders;
@@ -10,6 +11,9 @@ namespace Orchestrator.Worker.Agent.SharedFolders;
 internal sealed record SharingHost(SharePaths Paths, FolderServers Servers, FolderMounts Mounts, RelayProcess Relay)
 {
     public required Func<IEnumerable<ContainerSnapshot>> ListContainers { get; init; }
+
+    /// <summary>Pauses or resumes the writers of these folders, which are all that the node mounts.</summary>
+    public required Func<IEnumerable<OwnedVolume>, CancellationToken, Task> HoldWriters { get; init; }
 
     /// <summary>Lets connections to the port pass the host's firewall; null: to none.</summary>
     public required Action<int?> AdmitPort { get; init; }

@@ -1,3 +1,4 @@
+using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Worker.Agent.Volumes;
 using Orchestrator.Worker.Volumes;
 using Orchestrator.Worker.Volumes.Owned;
@@ -6,13 +7,39 @@ namespace Orchestrator.Worker.Agent.Standbys;
 
 /// <summary>
 /// Compares the copy that a former primary keeps after a failover with the data that has taken over, and deletes it if it has nothing else.
+/// It also finds the copy's last write, which may be later than the failover.
 /// </summary>
 internal sealed class FormerCopyComparer(VolumeContext volume)
 {
     private readonly VolumeServices services = volume.Services;
 
     /// <summary>Runs until cancelled.</summary>
-    internal async Task RunAsync(CancellationToken stop)
+    internal Task RunAsync(CancellationToken stop) => Task.WhenAll(SearchAllAsync(stop), CompareAllAsync(stop));
+
+    private async Task SearchAllAsync(CancellationToken stop)
+    {
+        while (true)
+        {
+            var name = await volume.Changed.UntilAsync(() => FindUnsearched(volume.Newest), stop);
+            await volume.Changed.RunWhileAsync(() => FindUnsearched(volume.Newest) == name, ends => services.Work.UntilDoneAsync(
+                $"searching the former copy of volume {volume.Name}", () => SearchAsync(name, ends), ends), stop);
+        }
+    }
+
+    private string? FindUnsearched(VolumeRole? role) => role is not null && FormerCopyPlan.HasFailedOverFrom(role)
+        ? FormerCopyPlan.FindUnsearched(role, services.Store.KeptCopiesOf(volume.Name))
+        : null;
+
+    private async Task SearchAsync(string name, CancellationToken stop)
+    {
+        var last = await services.Engine.FindLastWriteAsync(services.Store.MountpointOf(name), stop);
+        var writes = new LateWrites(last, services.Time.GetUtcNow());
+        await services.Store.AmendAsync(
+            name, local => local.Kept is { } copy ? local with { Kept = copy with { Writes = writes } } : local);
+        volume.Wake();
+    }
+
+    private async Task CompareAllAsync(CancellationToken stop)
     {
         while (true)
         {
@@ -24,9 +51,10 @@ internal sealed class FormerCopyComparer(VolumeContext volume)
 
     private CopyComparison? FindDue() => FindDue(volume.Newest);
 
-    private CopyComparison? FindDue(VolumeRole? role) => role is not null && FormerCopyPlan.MayHaveEqualCopy(role)
-        ? FormerCopyPlan.FindComparison(role, services.Store.KeptCopiesOf(volume.Name), services.Groups.Roles)
-        : null;
+    private CopyComparison? FindDue(VolumeRole? role) =>
+        role is not null && FormerCopyPlan.MayHaveEqualCopy(role) && FindUnsearched(role) is null
+            ? FormerCopyPlan.FindComparison(role, services.Store.KeptCopiesOf(volume.Name), services.Groups.Roles)
+            : null;
 
     /// <summary>The fingerprint is from the standby's list of hashes, so the primary's bytes have to agree too.</summary>
     private async Task CompareAsync(CopyComparison due, CancellationToken stop)

@@ -84,6 +84,23 @@ internal static class FormerCopyPlan
     internal static bool MayHaveEqualCopy(VolumeRole role) =>
         role.Record is { Reset: null, IsActive: true, Status.Fingerprint: not null } record && record.Origin.From == role.Node;
 
+    /// <summary>The name of the copy whose last write has to be found. That comes before its comparison, and its use.</summary>
+    internal static string? FindUnsearched(VolumeRole role, IReadOnlyList<VolumeView> kept) => ListFailedOver(role, kept)
+        .FirstOrDefault(view => view is { Users.Count: 0, Volume.Kept: { Writes: null, IsEqual: null } })?.Volume.Name;
+
+    /// <summary>Null unless the node has written after the end of the gap that the record has.</summary>
+    internal static LateWrites? FindLateWrites(VolumeRole role, IReadOnlyList<VolumeView> kept) => ListFailedOver(role, kept)
+        .Select(view => view.Volume.Kept!.Writes)
+        .FirstOrDefault(writes => role.Record.IsActive && writes?.Until > role.Record.MissingUntil());
+
+    internal static bool HasFailedOverFrom(VolumeRole role) =>
+        role.Record.Origin is { Kind: VolumeOriginKind.Failover } origin && origin.From == role.Node;
+
+    private static IEnumerable<VolumeView> ListFailedOver(VolumeRole role, IReadOnlyList<VolumeView> kept) =>
+        from view in HasFailedOverFrom(role) ? kept : []
+        where view.Volume.Kept is { Kind: FormerCopyKind.Diverged } copy && (copy.Id, copy.Epoch + 1) == (role.Record.Id, role.Record.Epoch)
+        select view;
+
     /// <summary>The data that the node had when the volume failed over.</summary>
     internal static VolumeView? FindFailedOver(VolumeRole role, IReadOnlyList<VolumeView> kept)
     {

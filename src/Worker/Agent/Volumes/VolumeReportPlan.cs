@@ -27,16 +27,18 @@ internal static class VolumeReportPlan
             Restore = record.Restore is { IsDownloading: true } restore && (facts.IsDownloaded || facts.DownloadError is not null)
                 ? restore with { IsDownloaded = facts.IsDownloaded, Error = facts.DownloadError }
                 : null,
+            Download = facts.Download, LateWrites = FormerCopyPlan.FindLateWrites(role, facts.Kept),
         };
-        return report is { Status: null, FormerCopies: null, Restore: null, StoppedNodes: null, IsRemoved: false, HasEqualCopy: false }
-            ? null
-            : report;
+        var isEmpty = report is { Status: null, FormerCopies: null, Restore: null, Download: null, StoppedNodes: null }
+            and { IsRemoved: false, HasEqualCopy: false, LateWrites: null };
+        return isEmpty ? null : report;
     }
 
     /// <summary>The part of a report that the leader or an operator waits for.</summary>
-    internal static VolumeReport WithoutFigures(VolumeReport report) => report.Status is not { } status ? report : report with
+    internal static VolumeReport WithoutFigures(VolumeReport report) => report with
     {
-        Status = status with
+        Download = null,
+        Status = report.Status is not { } status ? null : status with
         {
             SizeBytes = null,
             Move = status.Move is { } move ? move with { CopiedBytes = 0, TotalBytes = 0 } : null,
@@ -46,7 +48,7 @@ internal static class VolumeReportPlan
 
     private static VolumeStatus? Status(VolumeFacts facts, OwnedVolume record, string? error, VolumeStatus observed)
     {
-        var known = record.Status with { WentBack = facts.WentBack };
+        var known = record.Status with { WentBack = facts.WentBack, Download = null, OvergrownAt = observed.OvergrownAt };
         if (facts.WentBack)
         {
             // The record's copies come first. They are of one instant in a group, whose other volumes may not have been refused.

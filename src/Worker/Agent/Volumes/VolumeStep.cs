@@ -141,6 +141,9 @@ internal sealed record VolumeFacts
     /// <summary>The reason why the download that the record wants has failed.</summary>
     public string? DownloadError { get; init; }
 
+    /// <summary>Null unless that download runs.</summary>
+    public DownloadProgress? Download { get; init; }
+
     /// <summary>See <see cref="AncestryPlan.FindNewer"/>.</summary>
     public IReadOnlyList<StandbyStatus> NewerCopies { get; init; } = [];
 

@@ -27,7 +27,7 @@ internal sealed class VolumeStepExecutor(VolumeContext volume, VolumeLease lease
             Name = volume.Name, Role = role, Local = local, State = volume.State.Current,
             Now = services.Time.GetUtcNow(), IsStored = ReferenceEquals(role, volume.Stored),
             Kept = store.KeptCopiesOf(volume.Name), Granted = receiver.Granted, HoldsLease = lease.IsHeld,
-            DownloadError = downloader.ErrorOf(role), IsStopping = services.IsStopping,
+            DownloadError = downloader.ErrorOf(role), Download = downloader.ProgressOf(role), IsStopping = services.IsStopping,
             NewerCopies = volume.FindNewer(role, local?.Volume.Owner), Unconfirmed = volume.Confirmer.ListUnconfirmed(role),
         };
     }

@@ -209,14 +209,7 @@ public sealed class ContainerHost : IAsyncDisposable
     /// <exception cref="ContainerConflictException">The container is not paused.</exception>
     internal Task UnpauseAsync(string reference, CancellationToken stop) => index.Find(reference).UnpauseAsync(stop);
 
-    /// <inheritdoc cref="PauseAsync"/>
-    internal Task PauseForDiskAsync(string id, CancellationToken stop) => index.Find(id).PauseForDiskAsync(stop);
-
-    internal Task ResumeForDiskAsync(string id, CancellationToken stop) => index.Find(id).ResumeForDiskAsync(stop);
-
-    internal Task PauseForQuotaAsync(string id, CancellationToken stop) => index.Find(id).PauseForQuotaAsync(stop);
-
-    internal Task ResumeForQuotaAsync(string id, CancellationToken stop) => index.Find(id).ResumeForQuotaAsync(stop);
+    internal NodePauses Pauses => new(id => index.Find(id));
 
     /// <summary>Changes the limits or the restart policy. Returns a warning for each limit that this host cannot enforce.</summary>
     /// <exception cref="InvalidContainerException">The limits are invalid; the exception lists all problems.</exception>

@@ -193,19 +193,15 @@ internal sealed partial class ContainerSupervisor
             recorded.Keep(recorded.State with { OomKilled = true, KilledForNode = true });
     }, CancellationToken.None);
 
-    internal Task PauseAsync(CancellationToken stop) => inbox.InvokeAsync("pause", processes.PauseAsync, stop);
+    internal Task PauseAsync(CancellationToken stop) => inbox.InvokeAsync("pause", () => processes.PauseAsync(cause: null), stop);
 
     internal Task UnpauseAsync(CancellationToken stop) => inbox.InvokeAsync("unpause", processes.UnpauseAsync, stop);
 
-    internal Task PauseForDiskAsync(CancellationToken stop) => inbox.InvokeAsync("pause for the disk", processes.PauseForDiskAsync, stop);
+    internal Task PauseAsync(PauseCause cause, CancellationToken stop) => inbox.InvokeAsync("pause", () => processes.PauseAsync(cause), stop);
 
-    internal Task ResumeForDiskAsync(CancellationToken stop) =>
-        inbox.InvokeAsync("resume for the disk", processes.ResumeForDiskAsync, stop);
+    internal Task ResumeAsync(PauseCause cause, CancellationToken stop) => inbox.InvokeAsync("resume", () => processes.ResumeAsync(cause), stop);
 
-    internal Task PauseForQuotaAsync(CancellationToken stop) => inbox.InvokeAsync("pause for a quota", processes.PauseForQuotaAsync, stop);
-
-    internal Task ResumeForQuotaAsync(CancellationToken stop) =>
-        inbox.InvokeAsync("resume for a quota", processes.ResumeForQuotaAsync, stop);
+    internal Task ThawAsync(Func<Task> watch, CancellationToken stop) => inbox.InvokeAsync("thaw", () => processes.ThawAsync(watch), stop);
 
     /// <summary>Changes the limits, also for later starts. Returns a warning for each limit that this host cannot enforce.</summary>
     internal Task<IReadOnlyList<string>> UpdateAsync(ContainerUpdateRequest request, CancellationToken stop) =>

@@ -124,6 +124,20 @@ public sealed record StoredState
     /// <summary>The node has paused the container for its deployer's disk quota, and resumes it when the stacks fit again.</summary>
     public bool PausedForQuota { get; init; }
 
+    /// <summary>The node has paused the container because a shared folder that it writes has grown beyond a limit.</summary>
+    public bool PausedForFolder { get; init; }
+
+    internal PauseCause? PauseCause => PausedForDisk ? Containers.PauseCause.Disk
+        : PausedForQuota ? Containers.PauseCause.Quota
+        : PausedForFolder ? Containers.PauseCause.Folder
+        : null;
+
+    internal StoredState With(PauseCause? cause) => this with
+    {
+        PausedForDisk = cause == Containers.PauseCause.Disk, PausedForQuota = cause == Containers.PauseCause.Quota,
+        PausedForFolder = cause == Containers.PauseCause.Folder,
+    };
+
     public int Pid { get; init; }
     public int ExitCode { get; init; }
     public string Error { get => field ?? ""; init; } = "";

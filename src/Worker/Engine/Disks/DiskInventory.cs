@@ -1,5 +1,4 @@
 using Orchestrator.Files;
-using Orchestrator.Linux;
 using Orchestrator.Runtime.Disks;
 using Orchestrator.Shared.Volumes;
 using Orchestrator.Worker.Engine.Containers;
@@ -174,8 +173,7 @@ internal sealed class DiskInventory(ContainerHost containers, ImageStore images,
 
     private ContainerDirectory DirectoryOf(ContainerSnapshot container) => new(Path.Combine(dataRoot, "containers"), container.Id);
 
-    private bool HasVolumeDisk() => Path.Combine(dataRoot, "volumes") is var root && Directory.Exists(root)
-        && FileSystemUsage.Read(root).Bytes != FileSystemUsage.Read(dataRoot).Bytes;
+    private bool HasVolumeDisk() => DataDisks.List(dataRoot).Count > 1;
 
     private HashSet<string> IdsOf(IEnumerable<string> names) =>
         names.Select(name => Content.Find(name)?.Id).OfType<string>().ToHashSet(StringComparer.Ordinal);

@@ -1,4 +1,5 @@
 using Orchestrator.Linux;
+using Orchestrator.Runtime.Disks;
 
 namespace Orchestrator.Worker.Engine.Disks;
 
@@ -8,15 +9,18 @@ internal sealed record TreeUsage(long Bytes, long Inodes)
 {
     internal static TreeUsage None { get; } = new(0, 0);
 
+    /// <summary>The space that counts against a quota. Empty files take no blocks, but they use up the disk's inodes.</summary>
+    internal long Footprint => Math.Max(Bytes, Inodes * DiskFloor.EntryBytes);
+
     /// <summary>One of the files has a name that the caller has looked for.</summary>
     internal bool HasMatch { get; init; }
 }
 
 /// <summary>Measures the parts of a disk, so that each file counts once: for the first part that has it.</summary>
-/// <param name="parts">The paths of all parts. A walk leaves out those that lie below its own.</param>
+/// <param name="parts">The paths of all parts. A walk leaves out those that lie below its own, and mounts that may hang.</param>
 internal sealed class TreeMeter(IEnumerable<string> parts)
 {
-    private readonly HashSet<string> tops = new(parts, StringComparer.Ordinal);
+    private readonly HashSet<string> tops = new(parts.Concat(MountTable.Read().RemotePoints), StringComparer.Ordinal);
     private readonly HashSet<string> measured = new(StringComparer.Ordinal);
     private readonly HashSet<(ulong, ulong)> linked = [];
 

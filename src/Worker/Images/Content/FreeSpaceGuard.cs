@@ -54,6 +54,7 @@ internal sealed class FreeSpaceGuard(string path, SpaceRequests? space)
         uncheckedBytes += bytes;
         if (uncheckedBytes < stride)
             return;
+        space?.Count(uncheckedBytes);
         var disk = space?.FreeBlocking(path, bytes, inodes: 1) ?? FileSystemUsage.Read(path);
         if (!DiskFloor.Fits(disk, bytes, inodes: 1))
             throw NoSpace("the content", disk);

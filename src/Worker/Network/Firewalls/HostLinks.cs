@@ -54,7 +54,8 @@ public sealed record HostLinks(IReadOnlyList<LinkInfo> Links, IReadOnlyList<Addr
     public bool IsExternal(LinkInfo link) => !LinkNames.IsOfAny(link.Name, link.Alias)
         && (link.Kind != "bridge" || Links.Any(port => port.Master == link.Index && port.Kind != "veth"));
 
-    private LinkInfo? LinkTo(IPAddress address) =>
+    /// <summary>Of equal routes, the kernel lists the one with the lowest metric first.</summary>
+    public LinkInfo? LinkTo(IPAddress address) =>
         RouteTo(address) is { } route ? Links.FirstOrDefault(link => link.Index == route.Link && link.Name != "lo") : null;
 
     private RouteInfo? RouteTo(IPAddress address) =>

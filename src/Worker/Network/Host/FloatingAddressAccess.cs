@@ -13,6 +13,9 @@ public sealed class FloatingAddressAccess
     /// <summary>The agent sends them with the node's description.</summary>
     public IReadOnlyList<NodeFloatingAddress> Reported { get; set; } = [];
 
+    /// <summary>See <see cref="Shared.Model.NodeDescription.NeedsVrrp2"/>.</summary>
+    public bool NeedsVrrp2 { get; set; }
+
     /// <summary>The name for an nf_tables table of this instance.</summary>
     public string Table => networks.Firewall.FloatingTable;
 

@@ -25,20 +25,10 @@ internal static class ChallengeSegment
         tcp[12] = TcpLength / 4 << 4;
         tcp[13] = flow.IsConnecting ? NftExpressions.Syn : (byte)(NftExpressions.Syn | NftExpressions.Ack);
         BinaryPrimitives.WriteUInt16BigEndian(tcp.AsSpan(14), ushort.MaxValue);
-        BinaryPrimitives.WriteUInt16BigEndian(tcp.AsSpan(16), Checksum([.. addresses, 0, NftExpressions.Tcp, 0, TcpLength, .. tcp]));
+        BinaryPrimitives.WriteUInt16BigEndian(
+            tcp.AsSpan(16), InternetChecksum.Compute([.. addresses, 0, NftExpressions.Tcp, 0, TcpLength, .. tcp]));
         return flow.Source.AddressFamily == AddressFamily.InterNetwork
             ? [0x45, 0, 0, 20 + TcpLength, 0, 0, 0, 0, HopLimit, NftExpressions.Tcp, 0, 0, .. addresses, .. tcp]
             : [0x60, 0, 0, 0, 0, TcpLength, NftExpressions.Tcp, HopLimit, .. addresses, .. tcp];
-    }
-
-    /// <summary>RFC 1071.</summary>
-    private static ushort Checksum(ReadOnlySpan<byte> bytes)
-    {
-        var sum = 0;
-        for (var at = 0; at < bytes.Length; at += 2)
-            sum += BinaryPrimitives.ReadUInt16BigEndian(bytes[at..]);
-        while (sum > ushort.MaxValue)
-            sum = (sum & ushort.MaxValue) + (sum >> 16);
-        return (ushort)~sum;
     }
 }

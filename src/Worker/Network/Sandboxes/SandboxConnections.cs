@@ -21,8 +21,6 @@ internal sealed class SandboxConnections(HostState state, HostKernel kernel, Net
         var network = state.NetworkFor(request, wanted);
         if (file.Uses(wanted.NetworkId))
             throw new NetworkException($"container {request.Hostname} is already connected to network {network.Network.Name}");
-        if (sandbox.Endpoints.Length == SandboxLinks.MaxInterfaces)
-            throw new NetworkException($"container {request.Hostname} already has {SandboxLinks.MaxInterfaces} networks, the maximum");
         HostState.CheckPlugin(network.Network, wanted);
         var index = InterfaceNumberPlan.Choose(request, wanted, network.Network.Bridge.InterfacePrefix, sandbox.Endpoints);
         var (pool, endpoint) = AddressChoice.Choose(

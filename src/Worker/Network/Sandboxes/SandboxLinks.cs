@@ -12,8 +12,6 @@ namespace Orchestrator.Worker.Network.Sandboxes;
 /// <summary>The links between containers and bridges. Only the network thread uses this object.</summary>
 internal sealed class SandboxLinks(HostState state, HostKernel kernel)
 {
-    internal const int MaxInterfaces = 16;
-
     /// <summary>The kernel's BR_MAX_PORTS without number 0, which no port gets.</summary>
     private const int MaxBridgePorts = 1023;
 

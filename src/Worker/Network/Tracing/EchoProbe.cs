@@ -49,16 +49,6 @@ internal sealed class EchoProbe(Socket socket, TimeProvider time)
         }
     }
 
-    /// <summary>RFC 1071.</summary>
-    private static ushort Checksum(ReadOnlySpan<byte> header)
-    {
-        var sum = 0;
-        for (var at = 0; at < header.Length; at += 2)
-            sum += BinaryPrimitives.ReadUInt16BigEndian(header[at..]);
-        sum = (sum & 0xffff) + (sum >> 16);
-        return (ushort)~(sum + (sum >> 16));
-    }
-
     /// <summary>Returns the round-trip time; null without a reply.</summary>
     private async Task<TimeSpan?> PingAsync(int size, TimeSpan timeout, CancellationToken stop)
     {
@@ -92,7 +82,7 @@ internal sealed class EchoProbe(Socket socket, TimeProvider time)
         request[0] = isIpv6 ? (byte)128 : (byte)8;
         BinaryPrimitives.WriteUInt16BigEndian(request.AsSpan(4), id);
         BinaryPrimitives.WriteUInt16BigEndian(request.AsSpan(6), ++sequence);
-        BinaryPrimitives.WriteUInt16BigEndian(request.AsSpan(2), isIpv6 ? (ushort)0 : Checksum(request.AsSpan(0, 8)));
+        BinaryPrimitives.WriteUInt16BigEndian(request.AsSpan(2), isIpv6 ? (ushort)0 : InternetChecksum.Compute(request.AsSpan(0, 8)));
         return request;
     }
 

@@ -12,6 +12,11 @@ public sealed class BackupReader(ResticClient restic, string name)
 {
     private static readonly TimeSpan SpaceInterval = TimeSpan.FromMilliseconds(200);
 
+    private long totalBytes;
+
+    /// <summary>The size of the files that a restore writes; 0 until it begins with them. Thread-safe.</summary>
+    internal long TotalBytes => Volatile.Read(ref totalBytes);
+
     /// <summary>Data that gives way to a restore.</summary>
     internal SpareSpace Spare { get; init; } = SpareSpace.None;
 
@@ -49,33 +54,8 @@ public sealed class BackupReader(ResticClient restic, string name)
     public async Task RestoreAsync(BackupSnapshot snapshot, string folder, CancellationToken stop)
     {
         Invariant.Assert(FileTree.Names(folder).Count == 0, "a restore overwrites nothing");
-        var space = new SpaceGuard(folder) { Spare = Spare };
-        var stats = restic.Check(await restic.QueryAsync(new(["stats", "--json", snapshot.Id], "/"), stop));
-        var (bytes, files) = ResticOutput.ReadSize(stats.Output);
-        var help = await restic.RunAsync(new(["restore", "--help"]), stop);
-        var keepsHoles = help.Output.Contains("--sparse", StringComparison.Ordinal); // since 0.15
-
-        space.Require(keepsHoles && snapshot.StoredBytes is { } stored ? Math.Min(stored, bytes) : bytes, files, "the restore");
-        string[] restore = ["restore", snapshot.Id, $"--target={folder}", "--verify", .. keepsHoles ? ["--sparse"] : Array.Empty<string>()];
-        using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var restoring = restic.RunReadingAsync(new(restore, "/"), () => Clear(folder), ends.Token);
-        try
-        {
-            // Tasks write to the same disk in the meantime, and come first.
-            while (!restoring.IsCompleted && !stop.IsCancellationRequested)
-            {
-                await restoring.WaitAsync(SpaceInterval, restic.Host.Time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                space.RequireFloor();
-            }
-
-            await restoring;
-        }
-        finally
-        {
-            await ends.CancelAsync();
-            await restoring.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-
+        if (!snapshot.IsEmpty)
+            await DownloadAsync(snapshot, folder, stop);
         FolderAccess.Apply(folder, snapshot.Root);
         FolderVersion.WriteRestored(folder, snapshot.Files);
     }
@@ -106,6 +86,37 @@ public sealed class BackupReader(ResticClient restic, string name)
 
     /// <summary>Reads all data of the repository, also that of other names, and compares it with its hashes.</summary>
     internal Task CheckAsync(CancellationToken stop) => restic.RunReadingAsync(new(["check", "--read-data"], "/"), null, stop);
+
+    private async Task DownloadAsync(BackupSnapshot snapshot, string folder, CancellationToken stop)
+    {
+        var space = new SpaceGuard(folder) { Spare = Spare };
+        var stats = restic.Check(await restic.QueryAsync(new(["stats", "--json", snapshot.Id], "/"), stop));
+        var (bytes, files) = ResticOutput.ReadSize(stats.Output);
+        var help = await restic.RunAsync(new(["restore", "--help"]), stop);
+        var keepsHoles = help.Output.Contains("--sparse", StringComparison.Ordinal); // since 0.15
+
+        space.Require(keepsHoles && snapshot.StoredBytes is { } stored ? Math.Min(stored, bytes) : bytes, files, "the restore");
+        string[] restore = ["restore", snapshot.Id, $"--target={folder}", "--verify", .. keepsHoles ? ["--sparse"] : Array.Empty<string>()];
+        Volatile.Write(ref totalBytes, bytes);
+        using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        var restoring = restic.RunReadingAsync(new(restore, "/"), () => Clear(folder), ends.Token);
+        try
+        {
+            // Tasks write to the same disk in the meantime, and come first.
+            while (!restoring.IsCompleted && !stop.IsCancellationRequested)
+            {
+                await restoring.WaitAsync(SpaceInterval, restic.Host.Time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                space.RequireFloor();
+            }
+
+            await restoring;
+        }
+        finally
+        {
+            await ends.CancelAsync();
+            await restoring.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
 
     private static void Clear(string folder)
     {

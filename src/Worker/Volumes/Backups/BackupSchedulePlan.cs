@@ -50,5 +50,8 @@ public sealed record BackupSchedulePlan(bool IsDue, bool IsOverdue, DateTimeOffs
         volume.Status.Backup?.History is { } known
         && (known.Epoch == volume.Epoch || (known.Epoch + 1 == volume.Epoch && volume.Origin.Kind == VolumeOriginKind.Move))
             ? known with { Epoch = volume.Epoch }
-            : new() { Id = fresh, Epoch = volume.Epoch, BeganEmpty = beganEmpty };
+            : new() { Id = fresh, Epoch = volume.Epoch, BeganEmpty = beganEmpty && !HasInherited(volume) };
+
+    /// <summary>The epoch began with the data of an earlier one, even if that had no files.</summary>
+    private static bool HasInherited(OwnedVolume volume) => volume.Origin.Kind is VolumeOriginKind.Failover or VolumeOriginKind.Restore;
 }

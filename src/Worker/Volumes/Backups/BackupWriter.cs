@@ -8,8 +8,7 @@ using Orchestrator.Worker.Volumes.Replication;
 namespace Orchestrator.Worker.Volumes.Backups;
 
 /// <summary>The result of a backup or a test restore that succeeded.</summary>
-/// <param name="Snapshot">Null: there are no files, and there never was a snapshot.</param>
-public sealed record BackupResult(DateTimeOffset SnapshotTime, string? Snapshot)
+public sealed record BackupResult(DateTimeOffset SnapshotTime, string Snapshot)
 {
     /// <summary>Removes the expired snapshots. The scheduler calls it after reporting the backup. Null: no snapshot has expired.</summary>
     public Func<CancellationToken, Task>? Retention { get; init; }
@@ -54,13 +53,13 @@ public sealed class BackupWriter(ResticClient restic, BackupSnapshot template)
         OnListed?.Invoke(found);
         if (expected == RepositoryExpectation.Snapshots && found?.Any(one => one.Source == template.Source) != true)
             throw Vanished(found is null ? "has vanished" : "has lost the earlier snapshots");
-        known = found ?? await creation.RunAsync(restic.Location, async wasUsed =>
+        known = found ?? await creation.RunAsync(restic.Location, async (wasUsed, ends) =>
         {
-            if (await reader.ListAsync(stop) is { } created)
+            if (await reader.ListAsync(ends) is { } created)
                 return created;
             if (wasUsed && expected != RepositoryExpectation.Nothing)
                 throw Vanished("has vanished with the snapshots of other backups");
-            await CreateAsync(stop);
+            await CreateAsync(ends);
             return [];
         }, stop);
     }
@@ -68,18 +67,14 @@ public sealed class BackupWriter(ResticClient restic, BackupSnapshot template)
     /// <summary>Saves the content of a folder that does not change as the top of a snapshot.</summary>
     public async Task<BackupResult> SaveAsync(string folder, DateTimeOffset instant, CancellationToken stop)
     {
-        if (FileTree.Names(folder).Count == 0)
-        {
-            return known.Count == 0 ? new(instant, null) : throw new ResticException(
-                $"the volume is empty, but {restic.Location} has snapshots of it, so none was added: "
-                + "restore one with \"orch volume restore\"");
-        }
-
         var snapshot = await Task.Run(() => template with
         {
             Time = instant, SortedAt = SortAfter(known, instant), SizeBytes = TreeSize.Measure(folder, stop),
             StoredBytes = VolumeSender.MeasureSize(folder), Root = FolderAccess.Read(folder), Files = FolderVersion.ReadComplete(folder),
+            IsEmpty = FileTree.Names(folder).Count == 0,
         }, stop);
+        if (snapshot.IsEmpty)
+            return await SaveEmptyAsync(snapshot, stop);
 
         // restic would look for a parent with the same path, which differs from node to node. It reads each file whose inode or ctime has
         // changed, which a clone's always have: size and mtime alone prove nothing.
@@ -130,6 +125,16 @@ public sealed class BackupWriter(ResticClient restic, BackupSnapshot template)
             ? DateTimeOffset.FromUnixTimeSeconds(earlier.Max(one => one.Order.ToUnixTimeSeconds()) + 1)
             : null;
 
+    private async Task<BackupResult> SaveEmptyAsync(BackupSnapshot snapshot, CancellationToken stop)
+    {
+        string[] options = ["--stdin", $"--stdin-filename={BackupSnapshot.Placeholder}"];
+        var call = new ResticCall([.. Arguments(snapshot), .. options], "/")
+        {
+            WriteInput = (input, ends) => input.WriteAsync("The volume had no files.\n"u8.ToArray(), ends).AsTask(),
+        };
+        return Result(snapshot.Time, await restic.RunLockedAsync(call, stop));
+    }
+
     private string[] Arguments(BackupSnapshot snapshot) =>
     [
         "backup", "--json", $"--host={snapshot.Volume}", $"--tag={ResticOutput.Tags(snapshot)}{(Set is null ? "" : $",set={Set}")}",
@@ -145,10 +150,23 @@ public sealed class BackupWriter(ResticClient restic, BackupSnapshot template)
 
     private async Task CreateAsync(CancellationToken stop)
     {
-        if (BackupRepository.IsFolder(restic.Location) && Path.Combine(restic.Location, "snapshots") is var kept && Directory.Exists(kept)
-            && Directory.EnumerateFiles(kept).Any())
+        if (ListFiles("snapshots").Length > 0)
+        {
             throw new ResticException(
                 $"{restic.Location} has snapshots, but its file 'config' is missing: put it back, or use another folder");
+        }
+
+        // restic writes the key before the config. The key of a creation that was cut short would not open the next one's config.
+        if (ListFiles("data").Length == 0)
+            Array.ForEach(ListFiles("keys"), File.Delete);
         restic.Check(await restic.RunAsync(new(["init"]), stop));
+    }
+
+    /// <summary>The files in a part of the repository; none unless that is a folder on this node.</summary>
+    private string[] ListFiles(string part)
+    {
+        var folder = Path.Combine(restic.Location, part);
+        var isVisible = BackupRepository.IsFolder(restic.Location) && Directory.Exists(folder);
+        return isVisible ? Directory.GetFiles(folder, "*", SearchOption.AllDirectories) : [];
     }
 }

@@ -36,6 +36,7 @@ public sealed class ResticClient(ResticHost host, BackupAccess access, string? c
 
     private readonly ResticLogin login = new(access);
     private readonly string temporaryCache = $"tmp/cache-{Guid.NewGuid():N}";
+    private volatile int runningPid;
 
     /// <summary>Receives true when a command begins to wait for another one's lock, and false when that wait has ended.</summary>
     public Action<bool>? OnLocked { get; init; }
@@ -43,6 +44,9 @@ public sealed class ResticClient(ResticHost host, BackupAccess access, string? c
     public string Location => access.Repository;
 
     internal ResticHost Host => host;
+
+    /// <summary>Null between two runs.</summary>
+    internal ResticUsage? Usage => runningPid is > 0 and var pid ? ResticProcess.ReadUsage(pid) : null;
 
     public void Dispose()
     {
@@ -70,7 +74,9 @@ public sealed class ResticClient(ResticHost host, BackupAccess access, string? c
         restic.Environment["RESTIC_CACHE_DIR"] = cache ?? host.Folder(temporaryCache);
         foreach (var (variable, value) in login.Variables)
             restic.Environment[variable] = value;
-        var exit = await ResticProcess.RunAsync(restic, host.StallTimeout * (call.Folder is null ? 1 : 10), call.IsHeldUp, host.Time, stop);
+        var stallTimeout = host.StallTimeout * (call.Folder is null ? 1 : 10);
+        var exit = await ResticProcess.RunAsync(restic, stallTimeout, pid => runningPid = pid, call.IsHeldUp, host.Time, stop);
+        runningPid = 0;
         return login.TakeSshErrors() is { Length: > 0 } ssh ? exit with { Errors = $"{ssh}\n{exit.Errors}" } : exit;
     }
 

@@ -11,6 +11,7 @@ internal static class ResticOutput
     internal const string IncompleteTag = "incomplete";
     private const string BeganEmptyTag = "began-empty";
     private const string DumpTag = "dump";
+    private const string EmptyTag = "empty";
 
     /// <summary>
     /// Retention selects by this tag. Snapshots on request have one of their own, and an incomplete snapshot loses it, so that neither
@@ -29,7 +30,7 @@ internal static class ResticOutput
             snapshot.StoredBytes is { } stored ? string.Create(CultureInfo.InvariantCulture, $"stored={stored}") : null,
             snapshot.SortedAt is { } at ? string.Create(CultureInfo.InvariantCulture, $"sorted={at.ToUnixTimeSeconds()}") : null,
             snapshot.BeganEmpty ? BeganEmptyTag : null, snapshot.Fingerprint is { } state ? $"state={state}" : null,
-            snapshot.Files is { } image ? $"files={image}" : null,
+            snapshot.Files is { } image ? $"files={image}" : null, snapshot.IsEmpty ? EmptyTag : null,
         ];
         return string.Join(',', tags.OfType<string>());
     }
@@ -86,6 +87,7 @@ internal static class ResticOutput
             SizeBytes = long.TryParse(Value("size"), NumberStyles.None, CultureInfo.InvariantCulture, out var size) ? size : 0,
             StoredBytes = long.TryParse(Value("stored"), NumberStyles.None, CultureInfo.InvariantCulture, out var stored) ? stored : null,
             BeganEmpty = tags.Contains(BeganEmptyTag),
+            IsEmpty = tags.Contains(EmptyTag),
             IsIncomplete = tags.Contains(IncompleteTag),
         };
     }

@@ -6,21 +6,25 @@ using Orchestrator.Shared.Hosting;
 
 namespace Orchestrator.Worker.Volumes.Backups;
 
+/// <summary>The work that one restic has done so far.</summary>
+internal sealed record ResticUsage(int Pid, long ReadBytes, long WrittenBytes, TimeSpan Cpu);
+
 /// <summary>Runs restic, and ends it when it is cancelled or makes no progress.</summary>
 internal static class ResticProcess
 {
     private const int Interrupt = 2;
 
     /// <summary>More than the retries of a back end that is away and the renewals of a lock read.</summary>
-    private const long MinProgressBytes = 32 << 10;
+    internal const long MinProgressBytes = 32 << 10;
 
     /// <summary>The time that restic has to remove its lock before it is killed.</summary>
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(3);
 
     /// <param name="stallTimeout">The time for which restic may neither read data nor compute. A transfer has no other limit.</param>
+    /// <param name="onStart">Gets the pid.</param>
     /// <param name="isHeldUp">Whether restic waits for the other end of its input or output, which is no stall.</param>
     internal static async Task<ChildExit> RunAsync(
-        ChildProcess restic, TimeSpan stallTimeout, Func<bool>? isHeldUp, TimeProvider time, CancellationToken stop)
+        ChildProcess restic, TimeSpan stallTimeout, Action<int> onStart, Func<bool>? isHeldUp, TimeProvider time, CancellationToken stop)
     {
         var (isStarted, isStalled) = (false, false);
         try
@@ -36,6 +40,7 @@ internal static class ResticProcess
         async Task WaitAsync(int pid, Task exited)
         {
             isStarted = true;
+            onStart(pid);
             do
                 isStalled = await WatchAsync(pid, exited, stallTimeout, time, stop);
             while (isStalled && isHeldUp?.Invoke() == true);
@@ -48,7 +53,7 @@ internal static class ResticProcess
     /// <summary>Returns true when the process has stalled, and false when it has ended or the run is cancelled.</summary>
     private static async Task<bool> WatchAsync(int pid, Task exited, TimeSpan timeout, TimeProvider time, CancellationToken stop)
     {
-        var before = ReadUsage(pid) ?? (Bytes: 0L, Cpu: TimeSpan.Zero);
+        var before = ReadUsage(pid) ?? new(pid, 0, 0, TimeSpan.Zero);
         while (true)
         {
             await exited.WaitAsync(timeout, time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -56,19 +61,22 @@ internal static class ResticProcess
                 return false;
             if (ReadUsage(pid) is not { } now)
                 continue; // it has just ended, or the kernel does not count: then restic's own limits apply
-            if (now.Bytes - before.Bytes < MinProgressBytes && now.Cpu - before.Cpu < timeout / 300)
+            if (now.ReadBytes - before.ReadBytes < MinProgressBytes && now.Cpu - before.Cpu < timeout / 300)
                 return true;
             before = now;
         }
     }
 
-    private static (long Bytes, TimeSpan Cpu)? ReadUsage(int pid)
+    /// <summary>Null if the process has ended.</summary>
+    internal static ResticUsage? ReadUsage(int pid)
     {
         try
         {
-            var read = File.ReadLines($"/proc/{pid}/io").First(); // "rchar: 123", which includes sockets and pipes
+            // "rchar: 123" and "wchar: 456", which include sockets and pipes
+            var counts = File.ReadLines($"/proc/{pid}/io").Take(2)
+                .Select(line => long.Parse(line.AsSpan("rchar: ".Length), CultureInfo.InvariantCulture)).ToList();
             using var process = Process.GetProcessById(pid);
-            return (long.Parse(read.AsSpan("rchar: ".Length), CultureInfo.InvariantCulture), process.TotalProcessorTime);
+            return new(pid, counts[0], counts[1], process.TotalProcessorTime);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException or InvalidOperationException
             or Win32Exception)

@@ -53,6 +53,9 @@ internal sealed record KeptCopy(string Volume, string Id, ulong Epoch, FormerCop
 
     /// <summary>After a failover: whether the data that has taken over is proved to have all of it. Null: that is open.</summary>
     public bool? IsEqual { get; init; }
+
+    /// <summary>After a failover: the end of its writes. Null: the copy has not been searched for that.</summary>
+    public LateWrites? Writes { get; init; }
 }
 
 /// <summary>The local volume with an owned volume's name.</summary>

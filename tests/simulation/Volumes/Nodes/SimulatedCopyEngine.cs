@@ -92,6 +92,9 @@ internal sealed class SimulatedCopyEngine(TimeProvider time, FailingDisk disk) :
 
     public Task<long> MeasureAsync(VolumeContext volume, CancellationToken stop) => Task.FromResult(0L);
 
+    /// <summary>The times of files are not virtual ones, and a simulated primary stops writing with its lease.</summary>
+    public Task<DateTimeOffset> FindLastWriteAsync(string tree, CancellationToken stop) => Task.FromResult(DateTimeOffset.UnixEpoch);
+
     private static string Fingerprint(string folder) => Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(Rows.Read(folder))));
 
     private sealed record Copy(CopyMark Mark, string Rows);

@@ -63,6 +63,7 @@ public sealed class BackupCommandTests : IAsyncLifetime
             {"NodeID":"n1","Created":"2026-03-01T12:00:00Z","Replaces":"host1","Services":2,"Secrets":1,"Configs":0,"Networks":3,"Addr":"192.0.2.1:2377","Workers":1,"Lost":["host2","host3"],
              "Users":["ann","ci"]}
             """);
+        engine.On("GET /swarm", """{"ID":"c","IsPaused":true}""");
         File.WriteAllBytes(At("file"), [1, 2, 3]);
         var ran = await RunAsync("restore", "--advertise-addr", "eth0", "file");
         Assert.Equal(
@@ -72,11 +73,26 @@ public sealed class BackupCommandTests : IAsyncLifetime
             Managers that are now down: host2, host3. Remove them with "orch node rm", and add new ones: orch swarm join-token manager
             Workers that had a manager at 192.0.2.1:2377 reconnect automatically. On other workers, run: orch swarm join 192.0.2.1:2377
             Users with their tokens of that time: ann, ci. Repeat each later "orch user rm", "orch user rotate" and "orch user update".
+            The cluster runs its services, but its backups, schedules, watches, DNS records, certificates and alerts are paused.
+            If this is no drill, and the original is gone for good, run: orch swarm resume
 
             """, ran.Out);
-        var sent = ModelJson.Read<SwarmRestoreRequest>(System.Text.Encoding.UTF8.GetBytes(engine.Calls.Single().Body));
+        var sent = ModelJson.Read<SwarmRestoreRequest>(System.Text.Encoding.UTF8.GetBytes(engine.Calls[0].Body));
         Assert.Equal(("correct horse", "eth0", null), (sent.Passphrase, sent.AdvertiseAddr, sent.ListenAddr));
         Assert.Equal([1, 2, 3], sent.Backup);
+    }
+
+    [Theory]
+    [InlineData("y\n", true)]
+    [InlineData("\n", false)]
+    public async Task A_person_decides_whether_the_restored_cluster_resumes(string typed, bool resumes)
+    {
+        engine.On("POST /orch/swarm/restore", """{"NodeID":"n1","Addr":"192.0.2.1:2377"}""").On("POST /orch/swarm/resume", "")
+            .On("GET /swarm", """{"ID":"c","IsPaused":true}""");
+        await File.WriteAllTextAsync(At("file"), "correct horse", TestContext.Current.CancellationToken);
+        var ran = await Run.WithPersonAsync(
+            typed, ["-H", $"unix://{engine.Socket}", "swarm", "restore", "--passphrase-file", At("file"), At("file")]);
+        Assert.Equal((0, resumes), (ran.Code, engine.Calls.Exists(call => call.Call == "POST /orch/swarm/resume")));
     }
 
     private string At(string name) => Path.Combine(folder, name);

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Daemon.Builds;
+using Orchestrator.Manager.Backups.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Hosting;
@@ -103,6 +104,19 @@ public sealed class BuildWatchTests
         Loop(1).Begin(polls);
         Assert.Equal(3, begun.Count);
         Assert.Equal("deploying c0ffee", BuildWatch.FromConfig(cluster.Current.Configs["a"].Spec)!.State);
+    }
+
+    [Fact]
+    public async Task A_restored_cluster_polls_no_branch_until_it_is_resumed()
+    {
+        result.SetResult(("pushed", "last line"));
+        cluster.Current = RestorePlan.Make(cluster.Current, Scene.NodeOf(1) with { ManagerStatus = new() { Addr = "a:1" } }, Scene.Start);
+        await TurnAsync(1);
+        Assert.Empty(begun);
+
+        cluster.Do(new ResumeSwarm { At = Scene.Start });
+        await TurnAsync(1);
+        Assert.Equal(["node-1"], begun);
     }
 
     private async Task TurnAsync(int node)

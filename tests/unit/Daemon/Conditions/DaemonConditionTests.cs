@@ -34,7 +34,13 @@ public sealed class DaemonConditionTests
     [InlineData(1L << 20, 100, true)]
     [InlineData(GiB, 3, true)]
     public void A_disk_is_full_without_space_or_inodes(long freeBytes, long freeInodes, bool isFull) =>
-        Assert.Equal(isFull, DiskPressurePlan.FindFull("/d", freeBytes, (1000, freeInodes)) is not null);
+        Assert.Equal(isFull, DiskPressurePlan.FindFull("/d", (1L << 30, freeBytes), (1000, freeInodes), wasFull: false) is not null);
+
+    [Theory]
+    [InlineData(60, true)]
+    [InlineData(300, false)]
+    public void The_inodes_that_a_failed_task_frees_do_not_end_a_full_disk(long freeInodes, bool isFull) =>
+        Assert.Equal(isFull, DiskPressurePlan.FindFull("/d", (GiB, GiB), (50_000, freeInodes), wasFull: true) is not null);
 
     [Theory]
     [InlineData(true)]

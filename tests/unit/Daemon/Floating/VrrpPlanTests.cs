@@ -67,10 +67,29 @@ public sealed class VrrpPlanTests
     [InlineData("fd00:1::50", "vrrp_mcast_group6 ff12:1::50", "fd00:1::50/128 preferred_lft 0 noprefixroute", 81)]
     public void The_configuration_has_the_values_on_which_all_releases_agree(string address, string group, string entry, int router)
     {
-        var text = VrrpPlan.Configure(Find(address)!);
+        var text = VrrpPlan.Configure(Find(address)!, new());
         var lines = text.Split('\n', StringSplitOptions.TrimEntries).ToHashSet();
         Assert.Subset(lines, new HashSet<string> { group, entry, $"virtual_router_id {router}", "interface \"eth0\"", "nopreempt" });
         Assert.Equal(IPAddress.Parse(address), VrrpPlan.ReadAddress(text));
+    }
+
+    [Theory]
+    [InlineData("Keepalived v2.2.4 (08/21,2021)\nconfigure options: CFLAGS=-O2 -flto=auto", true)]
+    [InlineData("Keepalived v2.2.7 (01/16,2022)\nconfigure options: CFLAGS=-O2", false)]
+    [InlineData("Keepalived v2.2.8 (04/04,2023)\nconfigure options: CFLAGS=-O2 -flto=auto", false)]
+    [InlineData("", false)]
+    public void Only_an_old_keepalived_with_link_time_optimisation_needs_version_2(string about, bool needs) =>
+        Assert.Equal(needs, VrrpPlan.NeedsVersion2(about));
+
+    [Theory]
+    [InlineData(2, "eth0")]
+    [InlineData(5, "usb0")]
+    public void Of_two_links_into_the_subnet_that_of_the_route_is_used(int routed, string name)
+    {
+        var host = new HostLinks(
+            [.. Host.Links, Link(5, "usb0", "", Ethernet)], [.. Host.Addresses, Own(5, "192.168.1.111", 24)],
+            [new(IPNetwork.Parse("192.168.1.0/24"), routed, null), new(IPNetwork.Parse("192.168.1.0/24"), 7 - routed, null)]);
+        Assert.Equal(name, FloatingSubnet.Find(IPAddress.Parse("192.168.1.50"), host)!.Link.Name);
     }
 
     private static FloatingSubnet? Find(string address) => FloatingSubnet.Find(IPAddress.Parse(address), Host);

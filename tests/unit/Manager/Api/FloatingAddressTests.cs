@@ -1,8 +1,10 @@
 using Orchestrator.Manager.Api;
+using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Floating;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Networking;
+using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Tests.Unit.Manager.Api;
 
@@ -66,18 +68,18 @@ public sealed class FloatingAddressTests : AppliedApiScene
         var drained = State.Nodes[new("node-1")];
         var spec = drained.Spec with { Availability = NodeAvailability.Drain };
         Scene.Do(new UpdateNode(drained.Id, drained.Version.Index, spec) { At = Scene.Now });
-        Assert.Equal([Address], FloatingNodes.ListAllowed(State, drained.Id));
+        Assert.Equal([Address], FloatingNodes.Assign(State, drained.Id).Addresses);
 
         var before = State;
         var standby = Scene.NodeOf(2).Description! with { FloatingAddresses = [new(Address, IsHeld: false)] };
         Scene.Do(new RegisterNode(new("node-2"), standby, "") { At = Scene.Now });
         Assert.True(FloatingNodes.HaveInputsChanged(before, State));
-        Assert.Empty(FloatingNodes.ListAllowed(State, drained.Id));
+        Assert.Empty(FloatingNodes.Assign(State, drained.Id).Addresses);
 
         before = State;
         Scene.Do(new SetNodeState(new("node-2"), NodeState.Down, "silent", Scene.Now) { At = Scene.Now });
         Assert.True(FloatingNodes.HaveInputsChanged(before, State));
-        Assert.Equal([Address], FloatingNodes.ListAllowed(State, drained.Id));
+        Assert.Equal([Address], FloatingNodes.Assign(State, drained.Id).Addresses);
     }
 
     [Fact]
@@ -85,8 +87,45 @@ public sealed class FloatingAddressTests : AppliedApiScene
     {
         await SetAsync(Address);
         await SucceedAsync("POST", UpdatePath, """{"Proxy": {"NodeLabel": "edge"}}""");
-        Assert.Empty(FloatingNodes.ListAllowed(State, new("node-2")));
+        Assert.Empty(FloatingNodes.Assign(State, new("node-2")).Addresses);
     }
+
+    [Theory]
+    [InlineData(ConditionTypes.DiskFailed, DiskUses.DataRoot, false)]
+    [InlineData(ConditionTypes.TunnelDown, "", false)]
+    [InlineData(ConditionTypes.TunnelDown, "10.0.0.3 10.0.0.4", false)]
+    [InlineData(ConditionTypes.TunnelDown, "10.0.0.3", true)]
+    [InlineData(ConditionTypes.DiskFull, "/data", true)]
+    public async Task A_node_that_cannot_serve_gives_way_to_one_that_can(string type, string subjects, bool takesPart)
+    {
+        await SetAsync(Address);
+        Report(2, isHeld: false);
+        Report(1, isHeld: true, [.. subjects.Split(' ').Select(subject => new NodeCondition { Type = type, Subject = subject, Message = "m", Since = Scene.Now })]);
+        Assert.Equal(takesPart, FloatingNodes.Assign(State, new("node-1")).Addresses.Count > 0);
+    }
+
+    [Fact]
+    public async Task Members_claim_the_address_only_while_none_holds_it_and_later_from_a_silent_node_than_from_a_removed_one()
+    {
+        await SetAsync(Address);
+        Report(2, isHeld: true);
+        Assert.Empty(Claims());
+
+        Scene.Do(new SetNodeState(new("node-2"), NodeState.Down, "silent", Scene.Now) { At = Scene.Now });
+        var fromSilent = Assert.Single(Claims()).After;
+        var before = State;
+        await SucceedAsync("DELETE", "/nodes/node-2?force=1");
+        Assert.True(FloatingNodes.HaveInputsChanged(before, State));
+        Assert.True(Assert.Single(Claims()).After < fromSilent);
+
+        IReadOnlyList<FloatingClaim> Claims() => FloatingNodes.Assign(State, new("node-1")).Claims;
+    }
+
+    private void Report(int node, bool isHeld, NodeCondition[]? conditions = null) => Scene.Do(
+        new RegisterNode(Scene.NodeOf(node).Id, Scene.NodeOf(node).Description! with { FloatingAddresses = [new(Address, isHeld)] }, "")
+        {
+            At = Scene.Now, Conditions = conditions ?? [], Rules = ApplyRules.Newest,
+        });
 
     private static string Spec(params string[] addresses) => Json(new SwarmSpec { Floating = new() { Addresses = addresses } });
 

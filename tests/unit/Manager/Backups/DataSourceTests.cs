@@ -54,7 +54,7 @@ public sealed class DataSourceTests
         var reply = (await scene.SucceedAsync("ci", "PUT", Route, Body("shop", "data", "log"))).Text;
 
         Assert.Equal(("da1", "102"), (scene.Volume("pr-17_data").Restore!.Snapshot, scene.Volume("pr-17_log").Restore!.Snapshot));
-        Assert.Contains("newer snapshots of shop_data were passed over", reply, StringComparison.Ordinal);
+        Assert.Contains("newer snapshots of shop_data (da3 ", reply, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -1,3 +1,5 @@
+using Orchestrator.Manager.Backups.State;
+using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.Dispatch;
@@ -51,6 +53,20 @@ public sealed class DownloadTests
         scene.Converge();
         Assert.Equal(task, Serving(scene));
         Assert.All(Both(scene), volume => Assert.Equal("it was cancelled", volume.Restore?.Error));
+    }
+
+    [Fact]
+    public async Task A_cancellation_takes_the_whole_restore_back_and_a_second_one_is_refused()
+    {
+        var (scene, task) = await BeginAsync();
+        scene.Download("shop_log");
+
+        await scene.AdminAsync("POST", "/orch/volumes/shop_data/restore/cancel");
+        scene.Converge();
+
+        Assert.Equal(task, Serving(scene));
+        Assert.All(Both(scene), volume => Assert.Equal((1ul, false), (volume.Epoch, volume.IsRestoring)));
+        Assert.Equal(RefusalKind.Conflict, scene.Do(new CancelRestore("shop_data") { At = scene.Scene.Now }).Refusal?.Kind);
     }
 
     [Fact]

@@ -29,7 +29,7 @@ public sealed class RestorePlanTests
         Assert.Equal(before.Security, after.Security);
         Assert.Equal(
             [("node-1", NodeRole.Manager, 99UL, NodeState.Unknown), ("node-2", NodeRole.Worker, null, NodeState.Down),
-                ("node-3", NodeRole.Worker, null, NodeState.Down), ("node-4", NodeRole.Worker, null, NodeState.Ready)],
+                ("node-3", NodeRole.Worker, null, NodeState.Down), ("node-4", NodeRole.Worker, null, NodeState.Down)],
             after.Nodes.Values.Select(n => (n.Id.Value, n.Spec.Role, n.ManagerStatus?.Member, n.Status.State)));
         Assert.Equal(["node-2", "node-3"], after.Revocations.Keys.Select(id => id.Value));
     }

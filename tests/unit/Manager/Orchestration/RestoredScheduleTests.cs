@@ -42,6 +42,7 @@ public sealed class RestoredScheduleTests
         var (backup, now) = (job.Scene.State, Scene.Start.AddMinutes(minute));
         var self = backup.Nodes.Values.First() with { ManagerStatus = new() { Addr = "192.0.2.1:2377", Member = 99 } };
         var scene = new Scene(RestorePlan.Make(backup, self, now)) { Now = now };
+        scene.Do(new ResumeSwarm { At = now });
         scene.Settle();
         return scene;
     }

@@ -10,12 +10,10 @@ public sealed class StackBackupPlanTests
     [Theory]
     [InlineData("100a 200b", "104a 204b", "200b 204b", null)]
     [InlineData("100a 200b", "104a", "100a 104a", null)]
-    [InlineData("100a 200b 400d", "104a 300c", "100a 104a", null)]
     [InlineData("100a 200b", "190a 290b", "200b 290b", null)]
     [InlineData("100 200", "104 204", "200 204", "4s")]
     [InlineData("100 200", "104", "100 104", "4s")]
     [InlineData("100 200a", "104 204", "200a 204", "4s")]
-    [InlineData("100 200a 300b", "104", "100 104", "4s")]
     [InlineData("100a 200b", "260c", "200b 260c", "1m0s")]
     public void The_latest_backup_is_the_newest_that_has_missed_no_volume(string db, string uploads, string expected, string? spread)
     {
@@ -27,20 +25,31 @@ public sealed class StackBackupPlanTests
             StackBackupPlan.DescribeSpread(backup));
     }
 
+    [Theory]
+    [InlineData("100a 200b 400d", "104a 300c", "400d 300c", "uploads")]
+    [InlineData("100 200a 300b", "104", "300b 104", "")]
+    public void A_volume_that_two_backups_have_missed_takes_no_other_volume_back(string db, string uploads, string expected, string missing)
+    {
+        SavedVolume[] volumes = [Saved("db", db), Saved("uploads", uploads)];
+        var backup = StackBackupPlan.FindLatest(volumes);
+        Assert.Equal((expected, missing), (Describe(backup), string.Concat(backup.Missing)));
+        Assert.StartsWith("100", Describe(StackBackupPlan.FindComplete(volumes)!), StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Volumes_with_different_schedules_are_not_held_at_an_old_backup_of_both()
     {
         SavedVolume[] volumes = [Saved("db", "10a 100b 200d 300e") with { Schedule = "@hourly" }, Saved("uploads", "12a 203c")];
         var backup = StackBackupPlan.FindLatest(volumes);
         Assert.Equal("200d 203c", Describe(backup));
-        Assert.StartsWith("newer snapshots of db were", StackBackupPlan.DescribeNewer(backup, volumes), StringComparison.Ordinal);
+        Assert.StartsWith("newer snapshots of db (300e ", StackBackupPlan.DescribeNewer(backup, volumes), StringComparison.Ordinal);
     }
 
     [Fact]
     public void Without_sets_the_volumes_of_a_task_are_of_one_instant()
     {
         SavedVolume[] volumes = [Saved("db", "100 200 300"), Saved("log", "100 300") with { Group = "db" }, Saved("uploads", "104 204")];
-        Assert.Equal("100 100 104", Describe(StackBackupPlan.FindLatest(volumes)));
+        Assert.Equal("100 100 104", Describe(StackBackupPlan.FindComplete(volumes)!));
     }
 
     [Theory]

@@ -22,7 +22,7 @@ public sealed class SpecShapeTests
     [InlineData("Node", typeof(Node), "WireGuardAddr ClusterAddr BoundAddr Number DataPathAddr")]
     [InlineData("NodeSpec", typeof(NodeSpec), "")]
     [InlineData("NodeDescription", typeof(NodeDescription),
-        "UsedRanges TunnelKey WireGuard CallsOut Volumes TunnelMTU HeapLimitBytes Boot CSIInfo FloatingAddresses GlusterFS")]
+        "UsedRanges TunnelKey WireGuard CallsOut Volumes TunnelMTU HeapLimitBytes Boot CSIInfo FloatingAddresses GlusterFS NeedsVrrp2")]
     [InlineData("Network", typeof(Network), "Version Services")]
     [InlineData("NetworkContainer", typeof(NetworkContainer), "")]
     [InlineData("ImageSummary", typeof(ImageSummary), "VirtualSize")]

@@ -84,6 +84,34 @@ public sealed class PausePlanTests
         Assert.False(PausePlan.MayResume(writers["seed"], new(2000, 110, 100)));
     }
 
+    [Fact]
+    public void All_writers_of_a_previews_volume_are_paused_and_one_that_only_arrives_is_not()
+    {
+        history = Look(new(), left: 200, size: 10, "web", "worker", "reader").History;
+        (history, var chosen) = Look(history, left: 90, size: 120, "web", "worker", "reader");
+        Assert.Equal(["web", "worker"], chosen);
+        Assert.Empty(Look(history, left: 80, size: 120, "rm").Chosen);
+
+        static (GrowthHistory History, IEnumerable<string> Chosen) Look(GrowthHistory before, long left, long size, params string[] names)
+        {
+            var all = names.Select(name => new DiskWriter(name, name)
+            {
+                PreviewStack = "pr-1", Volumes = name == "reader" ? [] : [("/uploads", new(size, 0))],
+            }).ToList();
+            var next = GrowthPlan.Next(before, new(TimeSpan.Zero, left, DiskWriter.ListConsumers(all, usage => usage.Bytes)), 100);
+            return (next, PausePlan.Choose(all, next, new(2000, left, 100), 0).Select(writer => writer.Id));
+        }
+    }
+
+    [Theory]
+    [InlineData(60, null, true)]
+    [InlineData(20, null, true)]
+    [InlineData(10, null, false)]
+    [InlineData(60, 20L, true)]
+    [InlineData(60, 30L, false)]
+    public void A_paused_writer_is_tried_only_if_its_step_cannot_fill_the_disk(long left, long? taken, bool isTried) =>
+        Assert.Equal(isTried, PausePlan.MayTry(new("web", "web"), new(2000, left, 100), taken));
+
     [Theory]
     [InlineData(null, null, "\"orch rm --force c\" on that node deletes the container with those files")]
     [InlineData("web", null, "\"orch service update --force web\" replaces the task, and those files are lost")]

@@ -21,6 +21,7 @@ internal static class StatePlan
         Paused = false,
         PausedForDisk = false,
         PausedForQuota = false,
+        PausedForFolder = false,
         Pid = run.Process.Pid,
         ExitCode = 0,
         Error = "",

@@ -28,30 +28,33 @@ internal sealed class ContainerProcesses(ContainerServices services, RecordedCon
         await ResumeForSignalAsync(signal);
     }
 
-    internal Task PauseAsync() => PauseAsync(recorded.State with { PausedForDisk = false, PausedForQuota = false });
+    /// <param name="cause">Null: a person asks for it.</param>
+    internal Task PauseAsync(PauseCause? cause) => PauseAsync(recorded.State.With(cause));
 
-    internal Task PauseForDiskAsync() => PauseAsync(recorded.State with { PausedForDisk = true, PausedForQuota = false });
-
-    /// <summary>A pause by a person stays.</summary>
-    internal async Task ResumeForDiskAsync()
+    /// <summary>A pause by a person, or for another cause, stays.</summary>
+    internal async Task ResumeAsync(PauseCause cause)
     {
-        if (!recorded.State.PausedForDisk)
+        if (recorded.State.PauseCause != cause)
             return;
         if (recorded.State.Paused)
             await UnpauseAsync();
-        recorded.Keep(recorded.State with { PausedForDisk = false });
+        recorded.Keep(recorded.State.With(null));
     }
 
-    internal Task PauseForQuotaAsync() => PauseAsync(recorded.State with { PausedForDisk = false, PausedForQuota = true });
-
-    /// <summary>A pause by a person stays.</summary>
-    internal async Task ResumeForQuotaAsync()
+    /// <summary>Lets a container that is paused for the disk run during a watch. Nothing is recorded, which would take time.</summary>
+    internal async Task ThawAsync(Func<Task> watch)
     {
-        if (!recorded.State.PausedForQuota)
-            return;
-        if (recorded.State.Paused)
-            await UnpauseAsync();
-        recorded.Keep(recorded.State with { PausedForQuota = false });
+        if (recorded.State is not { Status: ContainerStatus.Running, Paused: true, PausedForDisk: true })
+            throw new ContainerConflictException($"Container {recorded.Id} is not paused for the disk");
+        await OnRuntimeAsync(() => services.Runtime.ResumeAsync(recorded.Id, CancellationToken.None));
+        try
+        {
+            await watch();
+        }
+        finally
+        {
+            await OnRuntimeAsync(() => services.Runtime.PauseAsync(recorded.Id, CancellationToken.None));
+        }
     }
 
     internal async Task UnpauseAsync()
@@ -99,7 +102,7 @@ internal sealed class ContainerProcesses(ContainerServices services, RecordedCon
         RefuseUnlessRunning();
         if (recorded.State.Paused)
             throw new ContainerConflictException($"container {recorded.Id} is already paused");
-        if ((marked.PausedForDisk, marked.PausedForQuota) != (recorded.State.PausedForDisk, recorded.State.PausedForQuota))
+        if (marked.PauseCause != recorded.State.PauseCause)
             recorded.Keep(marked);
         await health.EndAsync(); // a probe would be paused, too, and time out
         await OnRuntimeAsync(() => services.Runtime.PauseAsync(recorded.Id, CancellationToken.None));

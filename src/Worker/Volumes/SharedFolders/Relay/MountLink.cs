@@ -113,7 +113,7 @@ internal sealed class MountLink : IAsyncDisposable
             catch (Exception failure) when (RelaySockets.IsDisconnect(failure) && !stop.IsCancellationRequested)
             {
                 var isUnreachable = deadline.HasPassed || failure is SocketException { SocketErrorCode: SocketError.HostUnreachable };
-                error = isUnreachable ? $"{target.Address} does not respond: a firewall may block that TCP port" : failure.Message;
+                error = isUnreachable ? $"{target.Address} does not respond. If its node is up, a firewall may block that TCP port" : failure.Message;
             }
 
             await changed.UntilAsync(() => folder != target, Retry.Delay(attempt, 0), time, stop);

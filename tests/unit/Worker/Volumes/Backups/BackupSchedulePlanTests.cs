@@ -78,8 +78,9 @@ public sealed class BackupSchedulePlanTests
             Name = "data", Id = "record", Epoch = (ulong)epoch, Primary = new("node"), Origin = new() { Kind = origin },
             Status = new() { Backup = new() { History = new() { Id = "known", Epoch = 4 } } },
         };
+        var inherits = origin is VolumeOriginKind.Failover or VolumeOriginKind.Restore;
         Assert.Equal(
-            new BackupHistory { Id = history, Epoch = volume.Epoch, BeganEmpty = history == "fresh" },
+            new BackupHistory { Id = history, Epoch = volume.Epoch, BeganEmpty = history == "fresh" && !inherits },
             BackupSchedulePlan.ContinueHistory(volume, beganEmpty: true, "fresh"));
     }
 

@@ -1,0 +1,163 @@
+using Orchestrator.Manager.Disks.Dispatch;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Floating;
+using Orchestrator.Manager.State.Nodes;
+using Orchestrator.Manager.Users.State;
+using Orchestrator.Manager.Volumes.Dispatch;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Users;
+using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Tests.Simulation.Advice;
+using Orchestrator.Tests.Simulation.Histories;
+using static Orchestrator.Tests.Simulation.Advice.AdviceLab;
+
+namespace Orchestrator.Tests.Simulation.Events;
+
+/// <summary>The features whose decisions the managers make, each with its promise.</summary>
+internal static class Features
+{
+    private const string Address = "192.168.1.50";
+
+    internal static IEnumerable<Feature> All =>
+    [
+        new("standbys", lab => VolumeCases.DeployAsync(lab, "copies: 1"), lab => HasDataAsync(lab, replicas: 1)) { HasData = true },
+        new("moves", BeginMoveAsync, lab => HasDataAsync(lab, replicas: 1)) { HasData = true },
+        new("backups", lab => VolumeCases.DeployAsync(lab, "copies: 1, backup: {to: /backups, password: key, schedule: '@hourly'}"), lab =>
+        {
+            Assert.Equal("@hourly", BackupOfPrimary(lab).Schedule);
+            return HasDataAsync(lab, replicas: 1);
+        })
+        {
+            HasData = true, CheckPausedAsync = async lab =>
+            {
+                Assert.Null(BackupOfPrimary(lab).Schedule);
+                Assert.NotEqual(0, (await lab.TryAsync(["volume", "backup", "--detach", Volume])).ExitCode);
+            },
+        },
+        new("shared folders", ShareAsync, lab => HasDataAsync(lab, replicas: 3)) { HasData = true },
+        new("project files", SendFilesAsync, Sync(lab => Assert.Equal("hello", Assert.Single(Running(lab)).Read("site/page")))),
+        new("floating address", FloatAsync, Sync(MembersTakePart))
+        {
+            CheckPausedAsync =
+                Sync(lab => Assert.Empty(lab.State.Nodes.Keys.SelectMany(id => FloatingNodes.Assign(lab.State, id).Addresses))),
+        },
+        new("takeover", PrepareSuccessorsAsync, Sync(HasSuccessors)),
+        new("routes", lab => lab.DeployWebAsync("deploy: {replicas: 2}, x-orch: {routes: [{host: shop.example, tls: false, port: 80}]}"),
+            Sync(lab => Assert.Equal((1, 2), (lab.State.RouteIndex.ByHost["shop.example"].Count, Running(lab).Count)))),
+        new("schedules", ScheduleAsync, async lab => Assert.Equal(3, await CountRunsAsync(lab)))
+        {
+            CheckPausedAsync = async lab => Assert.Equal(0, await CountRunsAsync(lab)),
+        },
+        new("autoscaling", lab => lab.DeployWebAsync("x-orch: {autoscale: {min: 2, max: 4, requests: 3/s}, routes: [{host: shop.example, tls: false, port: 80}]}"),
+            Sync(lab => Assert.Equal(2, Running(lab).Count))),
+        new("quotas", LimitAsync, Sync(NodesKnowTheQuota)),
+        new("previews", lab => lab.DeployAsync($"web: {{{Sleeper}}}", flags: "--expire 7d"),
+            Sync(lab => Assert.Equal((true, 1), (lab.State.Lifetimes.ContainsKey("app"), Running(lab).Count)))),
+    ];
+
+    /// <summary>The containers of the stack <c>app</c> on all hosts that are on, whatever the managers believe.</summary>
+    internal static List<SimulatedContainer> Running(AdviceLab lab) =>
+    [
+        .. lab.Cluster.Hosts.Where(host => host.IsOn).SelectMany(host => host.Containers.Values)
+            .Where(container => container.IsRunning && container.Labels[StackSpec.NamespaceLabel] == "app"),
+    ];
+
+    private static Func<AdviceLab, Task> Sync(Action<AdviceLab> check) => lab =>
+    {
+        check(lab);
+        return Task.CompletedTask;
+    };
+
+    private static VolumeBackupPolicy BackupOfPrimary(AdviceLab lab) =>
+        VolumeAssignments.For(lab.State, lab.Primary.Id).Single(one => one.Volume.Name == Volume).Volume.Policy.Backup!;
+
+    /// <summary>All replicas see the same files, and another node could take them over.</summary>
+    private static Task HasDataAsync(AdviceLab lab, int replicas)
+    {
+        var volume = lab.State.Volumes[Volume];
+        var expected = File.Exists(EventTests.EmptiedMark(lab)) ? null : "precious";
+        Assert.Equal(Enumerable.Repeat(expected, replicas), Running(lab).Select(one => one.Observe().Files.GetValueOrDefault("data/row")));
+        Assert.True(volume is { IsActive: true, Move: null, Reset: null });
+        Assert.Equal(NodeState.Ready, lab.State.Nodes[Assert.Single(volume.Standbys.Except([volume.Primary]))].Status.State);
+        return Task.CompletedTask;
+    }
+
+    /// <summary>The event meets a move that has just begun.</summary>
+    private static async Task BeginMoveAsync(AdviceLab lab)
+    {
+        await VolumeCases.DeployAsync(lab, "copies: 1");
+        await lab.RunAsync($"volume move --detach {Volume} host4");
+    }
+
+    private static async Task ShareAsync(AdviceLab lab)
+    {
+        await lab.DeployWebAsync("deploy: {replicas: 3}, volumes: ['data:/app/data']", "volumes: {data: {x-orch: {data: shared, copies: 1}}}");
+        await lab.WriteRowAsync();
+    }
+
+    private static async Task SendFilesAsync(AdviceLab lab)
+    {
+        await lab.WriteAsync("project/site/page", "hello");
+        await lab.DeployWebAsync("volumes: ['./site:/app/site:ro']");
+    }
+
+    private static Task FloatAsync(AdviceLab lab)
+    {
+        var swarm = lab.State.Swarm!;
+        lab.Apply(new UpdateSwarm(swarm.Version.Index, swarm.Spec with { Floating = new() { Addresses = [Address] } }) { At = lab.Now });
+        return lab.DeployWebAsync();
+    }
+
+    /// <summary>No node of the simulation reports that it holds the address, so each member has to claim it.</summary>
+    private static void MembersTakePart(AdviceLab lab) => Assert.All(lab.Cluster.Hosts, host =>
+    {
+        var assignment = FloatingNodes.Assign(lab.State, host.Id);
+        string[] expected = lab.State.Nodes.ContainsKey(host.Id) ? [Address] : [];
+        Assert.Equal(expected, assignment.Addresses);
+        Assert.Equal(expected, assignment.Claims.Select(claim => claim.Address));
+    });
+
+    private static async Task PrepareSuccessorsAsync(AdviceLab lab)
+    {
+        await lab.DeployWebAsync();
+        await lab.RunAsync(TakeoverLabel.Command("host4")["orch ".Length..]);
+    }
+
+    /// <summary>The worker is the successor until it is the manager, and the single replica never runs twice.</summary>
+    private static void HasSuccessors(AdviceLab lab)
+    {
+        var manager = lab.Cluster.Leader.Self;
+        Assert.Equal(manager.Value == "host4" ? [] : ["host4"], TakeoverRules.ListSuccessors(lab.State, manager).Select(node => node.Id.Value));
+        Assert.Single(Running(lab));
+    }
+
+    private static Task ScheduleAsync(AdviceLab lab) => lab.DeployAsync(
+        $"web: {{{Sleeper}}}, job: {{image: 'localhost:1/app', command: [sh, -c, 'exit 0'], deploy: {{mode: replicated-job}}, "
+        + "x-orch: {schedule: '* * * * *'}}");
+
+    private static async Task<int> CountRunsAsync(AdviceLab lab)
+    {
+        var (began, runs) = (lab.Now, new HashSet<TaskId>());
+        while (lab.Now - began < TimeSpan.FromMinutes(3))
+        {
+            await lab.PassAsync(1);
+            runs.UnionWith(lab.State.Tasks.Scan().Where(task => task.ServiceName == "app_job" && task.CreatedAt > began).Select(task => task.Id));
+        }
+
+        return runs.Count;
+    }
+
+    private static async Task LimitAsync(AdviceLab lab)
+    {
+        var ann = new UserSpec { Name = "ann", Role = UserRole.Deployer, Stacks = ["app"], Quota = new() { DiskBytes = 1L << 30 } };
+        lab.Apply(new CreateUser("ann", ann, new("token", "certificate"), new("ca", "certificate", "key", "key")) { At = lab.Now });
+        await lab.DeployWebAsync();
+    }
+
+    private static void NodesKnowTheQuota(AdviceLab lab)
+    {
+        Assert.Single(Running(lab));
+        Assert.All(lab.State.Nodes.Keys, node => Assert.Equal(
+            ["app_web"], DiskQuotaTablePlan.Plan(lab.State, node)!.Single().Stacks.Single().Services));
+    }
+}
