@@ -18,7 +18,8 @@ public sealed class ChaosTests
         await using var disks = await LabDisks.AttachAsync(lab);
         await Wait.UntilAsync(() => lab.AssertNodesReadyAsync("host1"));
         var before = Measure(lab).ToList();
-        await using var run = await ShopRun.StartAsync(new(lab, OrchBinary.Path, disks) { HasSharedFolder = true }, folder, copies: 1);
+        var cluster = new ShopCluster(lab, OrchBinary.Path, disks) { HasSharedFolder = true, HasAddressAndQuota = true };
+        await using var run = await ShopRun.StartAsync(cluster, folder, copies: 1);
 
         var end = Period.Now + (60.0 * settings.Minutes);
         foreach (var (operation, target) in steps)

@@ -56,6 +56,7 @@ internal static class Operations
         new("cut-network", Impact.Fault, (run, host) => run.Cluster.CutNetworkAsync(host, [], Seconds(10))),
         new("cut-pair", Impact.Fault, (run, host) => run.Cluster.CutNetworkAsync(host, [run.Cluster.Manager], Seconds(35))),
         new("partition", Impact.Fault, PartitionAsync) { IsInShortRun = true },
+        new("takeover", Impact.Fault, TakeOverAsync),
         .. ServerFaults.All,
     ];
 
@@ -137,6 +138,32 @@ internal static class Operations
         await run.Cluster.On(host).EventuallyAsync("ps --format {{.Names}}", "^$");
         await run.Recovery.WaitForTakeoverAsync(host);
         await run.Cluster.Orch.RunAsync($"node update --availability active {host}");
+    }
+
+    /// <summary>The cluster shrinks to one manager, which is lost. The host takes over, and the third one has to follow.</summary>
+    private static async Task TakeOverAsync(ShopRun run, string host)
+    {
+        var (cluster, lost) = (run.Cluster, run.Cluster.Manager);
+        foreach (var other in cluster.Others(lost))
+        {
+            await cluster.Orch.EventuallyAsync($"node demote {other}");
+            await cluster.On(other).EventuallyAsync("info --format {{.Swarm.ControlAvailable}}", "false");
+        }
+
+        await cluster.Orch.RunAsync($"node update --label-add orch.takeover=true {host}");
+        await run.Recovery.WaitAsync();
+        await cluster.CutPowerAsync([lost], async () =>
+        {
+            await cluster.TakeOverAsync(host);
+            await run.Recovery.WaitForTakeoverAsync(lost);
+        });
+        await cluster.On(lost).EventuallyAsync($"swarm join {cluster.Lab.Address(host)}:2377");
+        await cluster.Orch.RunAsync($"node update --label-rm orch.takeover {host}");
+        foreach (var other in cluster.Others(host))
+        {
+            await cluster.Orch.EventuallyAsync($"node promote {other}");
+            await cluster.On(other).EventuallyAsync("node ls");
+        }
     }
 
     private static async Task DemoteAsync(ShopRun run, string host)

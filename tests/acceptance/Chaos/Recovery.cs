@@ -38,6 +38,7 @@ internal sealed class Recovery(ShopCluster cluster, ShopStack stack, ShopClients
             Assert.All(records, record => Assert.True(IsProtected(record, since), $"{record.Volume.Name} has no recent standby copy: "
                 + string.Join("; ", record.Problems)));
             await AssertConvergedAsync();
+            await AssertOneHolderAsync();
             seen = (Period.Now, disks.Read());
             var recent = clients.Requests.Where(request => request.Period.From > since).Select(request => request.Id).ToHashSet();
             Assert.All(seen.Volumes, volume => Assert.True(recent.Overlaps(volume.Copied), $"a standby of {volume.Name} has no new row"));
@@ -63,6 +64,16 @@ internal sealed class Recovery(ShopCluster cluster, ShopStack stack, ShopClients
                     $"the last two {kind} requests at {host} are [{string.Join("; ", last)}]");
             }
         }
+    }
+
+    private async Task AssertOneHolderAsync()
+    {
+        if (!cluster.HasAddressAndQuota)
+            return;
+        var lists = await Task.WhenAll(cluster.Hosts.Select(host => cluster.Lab.Inside(host).RunAsync("ip -o address")));
+        Assert.Single(lists, list => list.Contains($" {ShopCluster.FloatingAddress}/", StringComparison.Ordinal));
+        await cluster.Lab.Inside("switch")
+            .RunAsync($"curl -fsSk --noproxy * --max-time 5 --resolve shop.test:443:{ShopCluster.FloatingAddress} https://shop.test/");
     }
 
     private async Task AssertConvergedAsync()

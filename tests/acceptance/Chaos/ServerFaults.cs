@@ -17,6 +17,7 @@ internal static class ServerFaults
     [
         new("leak-memory", Impact.None, (run, host) => RunUntilNamedAsync(run, host, "leak", Leak, "memory")),
         new("fill-disk", Impact.None, (run, host) => RunUntilNamedAsync(run, host, "filler", Fill, "disk")),
+        new("exceed-quota", Impact.None, ExceedQuotaAsync),
         new("stall-disk", Impact.None, (run, host) => run.Cluster.Disks.FreezeAsync(host, () => Wait.SecondsAsync(4))),
         new("hang-disk", Impact.Fault, (run, host) => run.Cluster.Disks.FreezeAsync(host, () => WaitForFencingAsync(run, host))),
         new("read-only-disk", Impact.Fault, TurnReadOnlyAsync),
@@ -32,6 +33,19 @@ internal static class ServerFaults
         await WaitForProblemAsync(run, $"node {host}[^\n]*{resource}.*{service}");
         await Wait.SecondsAsync(15);
         await orch.RunAsync($"service rm {service}");
+    }
+
+    /// <summary>Another deployer's writer is paused, and the shop goes on.</summary>
+    private static async Task ExceedQuotaAsync(ShopRun run, string host)
+    {
+        var orch = run.Cluster.Orch;
+        await orch.RunAsync("user create eve --role deployer --stack greedy --quota disk=5m");
+        await orch.RunAsync(
+            $"service create --detach --init --name greedy_app --label com.docker.stack.namespace=greedy --constraint node.hostname=={host} "
+            + "host1:5000/shop/app:1 sh -c 'while head -c 1m /dev/zero >>/cache; do sleep 0.5; done'");
+        await run.Cluster.On(host).EventuallyAsync("ps --filter status=paused --format {{.Names}}", @"^greedy_app\S+$");
+        await orch.RunAsync("service rm greedy_app");
+        await orch.RunAsync("user rm eve");
     }
 
     private static async Task WaitForFencingAsync(ShopRun run, string host)

@@ -10,6 +10,8 @@ internal sealed class ShopCluster(LabCluster lab, string binary, LabDisks? disks
 {
     internal const string BackupPassword = "the password of the backups";
 
+    internal const string FloatingAddress = "192.168.200.50";
+
     private string unlockKey = "";
     private string viewerToken = "";
 
@@ -24,6 +26,9 @@ internal sealed class ShopCluster(LabCluster lab, string binary, LabDisks? disks
 
     /// <summary>It also runs <c>uploads.yml</c>.</summary>
     internal bool HasSharedFolder { get; init; }
+
+    /// <summary>It has a floating address, and its stacks are under a deployer's disk quota.</summary>
+    internal bool HasAddressAndQuota { get; init; }
 
     /// <summary>The kinds of writes that the clients send.</summary>
     internal RequestKind[] Writes => HasSharedFolder ? [RequestKind.Write, RequestKind.Upload] : [RequestKind.Write];
@@ -54,6 +59,17 @@ internal sealed class ShopCluster(LabCluster lab, string binary, LabDisks? disks
         unlockKey = await Orch.RunAsync("swarm unlock-key --quiet");
         viewerToken = Regex.Match(await Orch.RunAsync("user create ann --role viewer"), @"orchuser-\S+").Value;
         await Orch.RunAsync("registry enable");
+        if (!HasAddressAndQuota)
+            return;
+        await Orch.RunAsync($"swarm update --floating-address {FloatingAddress}");
+        await Orch.RunAsync("user create bob --role deployer --stack shop --stack media --quota disk=2g");
+    }
+
+    /// <summary>The worker must have a copy of the state.</summary>
+    internal async Task TakeOverAsync(string worker)
+    {
+        await On(worker).WithInput(unlockKey).EventuallyAsync("swarm takeover --force");
+        Manager = worker;
     }
 
     internal async Task RotateUnlockKeyAsync() => unlockKey = await Orch.RunAsync("swarm unlock-key --rotate --quiet");
