@@ -68,6 +68,47 @@ public sealed class FloorTests
         await Wait.UntilAsync(() => Task.Run(() => Assert.InRange(disk.UsedPercent, 0, 30)));
     }
 
+    [Fact]
+    public async Task All_writers_of_a_previews_volume_are_paused_also_on_another_node_of_a_shared_folder()
+    {
+        await using var lab = await LabCluster.UpAsync(2, "--managers", "1");
+        await using var disk = await ShrinkAsync(lab);
+        using var app = new AppFolder(lab, $$"""
+            services:
+              here: { {{AppFolder.Idle}}, volumes: [data:/data], deploy: {placement: {constraints: [node.hostname==host1]} } }
+              there: { {{AppFolder.Idle}}, volumes: [data:/data], deploy: {placement: {constraints: [node.hostname==host2]} } }
+            volumes: {data: {x-orch: {data: shared} } }
+            """);
+        await app.Orch.WithVariable("ORCH_MONITOR", "1s").RunAsync("stack deploy --resolve-image never -c compose.yml --expire 1h pr-1");
+        await app.Orch.RunAsync("volume move pr-1_data host1");
+
+        await app.Orch.RunAsync(
+            "exec --detach pr-1_there sh -c "
+            + "'head -c 150m /dev/zero >/data/seed; while head -c 100k /dev/zero; do usleep 20000; done >>/data/seed'");
+
+        foreach (var host in lab.Hosts)
+            await lab.Orch(host).EventuallyAsync("ps --format {{.Status}}", "Paused");
+        Assert.InRange(disk.UsedPercent, 95, 98);
+        await app.Orch.RunAsync("service run pr-1_there -- truncate -s 0 /data/seed");
+        await lab.Orch("host2").EventuallyAsync("ps --filter status=paused --quiet", "^$");
+    }
+
+    [Fact]
+    public async Task A_dump_that_fits_ends_although_it_takes_a_part_of_the_floor()
+    {
+        await using var lab = await LabCluster.UpAsync(1);
+        await using var disk = await ShrinkAsync(lab);
+        using var app = new AppFolder(
+            lab, $"services: {{db: {{{AppFolder.Idle}, volumes: [data:/data]}}, cron: {{{AppFolder.Idle}}}}}\nvolumes: {{data: {{}}}}");
+        await app.Orch.WithVariable("ORCH_MONITOR", "1s").RunAsync("stack deploy --resolve-image never -c compose.yml app");
+
+        // It leaves 3.5% of the disk, whose floor is 5%.
+        await app.Orch.RunAsync("exec --detach app_cron sh -c 'set -- $(stat -f -c \"%a %b %S\" /); "
+            + "dd if=/dev/zero of=/dump bs=64k count=$((($1 - $2 * 35 / 1000) * $3 / 65536)) && sleep 3 && rm /dump && touch /done'");
+
+        await app.Orch.EventuallyAsync("exec app_cron test -e /done");
+    }
+
     private static async Task<SmallDisk> ShrinkAsync(LabCluster lab)
     {
         var disk = new SmallDisk(lab, "host1");

@@ -73,6 +73,42 @@ public sealed class FloatingAddressTests
         Assert.DoesNotContain(Ipv4, await lab.Inside("host1").RunAsync("ip -o address"));
     }
 
+    [Fact]
+    public async Task A_removed_node_gives_the_address_up_and_loses_it_if_it_cannot_be_told()
+    {
+        await using var lab = await LabCluster.UpAsync(3, "--managers", "1");
+        var orch = lab.Orch();
+        await orch.RunAsync($"swarm update --floating-address {Ipv4} --node-lost-after 15s");
+        await orch.EventuallyAsync("node inspect --pretty host3", Ipv4);
+        await lab.PowerOffAsync("host3");
+        await orch.EventuallyAsync("node rm --force host3");
+        await lab.PowerOnAsync("host3");
+
+        // Only host2 and the removed node are left to hold it.
+        await orch.RunAsync("node update --availability drain host1");
+        await lab.ShutDownAsync("host2");
+        await Wait.SecondsAsync(MaxGap);
+        await HoldsAloneAsync("host1");
+
+        // Its keepalived outlives the daemon, and hears of no removal.
+        await lab.PowerOnAsync("host2");
+        await HoldsAloneAsync("host2");
+        await lab.KillDaemonAsync("host2");
+        await orch.EventuallyAsync("node rm --force host2");
+        await HoldsAloneAsync("host1");
+        await Wait.SecondsAsync(MaxGap);
+        await orch.ShowsAsync("node ls --format {{.FloatingAddress}}", Ipv4);
+
+        Task HoldsAloneAsync(string holder) => Wait.UntilAsync(async () =>
+        {
+            foreach (var host in lab.Hosts)
+            {
+                var addresses = (await lab.Inside(host).TryAsync("ip -o address")).Output;
+                Assert.Equal(host == holder, addresses.Contains($" {Ipv4}/", StringComparison.Ordinal));
+            }
+        });
+    }
+
     /// <summary>Drains the other nodes until the host holds both addresses, and then lets them take part again.</summary>
     private static async Task GatherAsync(LabCluster lab, string host)
     {

@@ -40,6 +40,29 @@ public sealed class StackRestoreTests
         await orch.ShowsAsync("volume restore shop_uploads", $"are not restored: shop_rows.* orch volume restore shop {snapshot}");
     }
 
+    [Fact]
+    public async Task A_volume_that_has_become_empty_is_restored_empty_and_takes_no_other_volume_back()
+    {
+        using var folder = new ScratchFolder();
+        await using var lab = await LabCluster.UpAsync(1);
+        var orch = lab.Orch();
+        await DeployAsync(lab, folder, db: "node.role == manager", web: "node.role == manager");
+        await orch.RunAsync("exec shop_cache touch /data/mail");
+        foreach (var day in new[] { "first", "second", "third" })
+        {
+            await WriteAsync(orch, day);
+            await orch.RunAsync("volume backup shop");
+            await orch.RunAsync("exec shop_cache rm -f /data/mail");
+        }
+
+        await WriteAsync(orch, "later");
+        await orch.RunAsync("exec shop_cache touch /data/later");
+        await orch.RunAsync("volume restore shop");
+
+        await HasAsync(orch, "third", "third");
+        Assert.Equal("", await orch.EventuallyAsync("exec shop_cache ls -A /data"));
+    }
+
     [Theory]
     [InlineData("shop")]
     [InlineData("shop_rows", "shop_uploads", "shop_spool")]

@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Tests.Acceptance.Volumes;
 
@@ -40,6 +41,47 @@ public sealed class TakeoverTests
 
         await database.CopiedAsync();
         await database.CheckAsync();
+    }
+
+    [Fact]
+    public async Task A_third_node_follows_the_takeover_and_keeps_its_replica()
+    {
+        await using var lab = await LabCluster.UpAsync(3, "--managers", "1");
+        var (first, second, third) = (lab.Orch("host1"), lab.Orch("host2"), lab.Orch("host3"));
+        await first.RunAsync("service create --name mailer --init --constraint node.hostname==host3 busybox:latest sleep 1d");
+        await first.RunAsync("node update --label-add orch.takeover=true host2");
+        var container = await third.RunAsync("ps --quiet");
+        await Wait.SecondsAsync(3); // the copy of the state follows within a second
+
+        await lab.PowerOffAsync("host1");
+        await second.EventuallyAsync("swarm takeover --force");
+
+        await second.EventuallyAsync("node ls --format {{.Hostname}}={{.Status}}", "host3=Ready");
+        await third.EventuallyAsync("info --format '{{json .Swarm.RemoteManagers}}'", lab.Address("host2"));
+        Assert.Equal(container, await third.RunAsync("ps --quiet"));
+    }
+
+    [Fact]
+    public async Task The_reported_gap_covers_the_writes_of_a_manager_that_was_only_cut_off()
+    {
+        await using var lab = await LabCluster.UpAsync(2);
+        var (first, second) = (lab.Orch("host1"), lab.Orch("host2"));
+        await first.RunAsync("node update --availability pause host2");
+        await using var database = await LabPostgres.DeployAsync(lab, "{copies: 1, every: 2s}");
+        await first.RunAsync("node update --availability active --label-add orch.takeover=true host2");
+        await database.CopiedAsync();
+        await database.CopiedAsync();
+
+        await lab.CutAsync("host1", "host2");
+        await second.EventuallyAsync("swarm takeover --force");
+        await Wait.SecondsAsync(3);
+        var late = TimeProvider.System.GetUtcNow();
+        await database.QueryAsync("create table written_on_the_former_manager ()");
+        await lab.HealAsync();
+
+        database.Manager = "host2";
+        await first.EventuallyAsync($"swarm join {lab.Address("host2")}:2377");
+        await database.UntilAsync("the longer gap", one => one.Volume.Name != LabPostgres.Log || one.Volume.MissingUntil() >= late);
     }
 
     private static async Task LoseAsync(LabCluster lab, LabPostgres database, string manager, string worker)
