@@ -142,6 +142,8 @@ internal sealed class SnapshotApi(NodeMembership membership, ResticHost restic)
             : throw new ApiException(400, $"snapshot {snapshot.ShortId} has the volume's files and no dump: name a path in it");
         if (path.Contains('\0', StringComparison.Ordinal))
             throw new ApiException(400, "path: must not contain a NUL character");
+        if (snapshot.IsEmpty)
+            throw new ApiException(404, $"snapshot {snapshot.ShortId} has no files: the volume was empty");
         using var client = new ResticClient(restic, wanted.Access);
         request.Http.Response.ContentType = "application/octet-stream";
         try

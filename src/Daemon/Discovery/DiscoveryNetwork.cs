@@ -32,7 +32,7 @@ internal sealed class DiscoveryNetwork(CredentialHolder credentials, LinkQuery l
         catch (RpcException refusal) when (peer is not null
             && refusal.Status is RpcStatus.PermissionDenied or RpcStatus.Unauthenticated)
         {
-            return new(address, peer.NodeId, new("")); // it is there, but refuses this node
+            return new(address, peer.NodeId, new("")) { IsDisowned = refusal.Status == RpcStatus.PermissionDenied };
         }
         catch (Exception failure) when (failure is RpcException or OperationCanceledException && !stop.IsCancellationRequested)
         {

@@ -33,6 +33,9 @@ internal sealed class ManagerSearch(
     /// <summary>Makes a successor this worker's only manager.</summary>
     internal required Action<ManagerPeer> Follow { get; init; }
 
+    /// <summary>Gets what other nodes have responded while a manager is missing.</summary>
+    internal Action<IReadOnlyList<LocateResponse>>? OnResponses { get; init; }
+
     /// <summary>Serves another node's call. A manager's call is no proof of its address, which the next round checks.</summary>
     internal NodeContact Respond(NodeId caller, NodeContact contact)
     {
@@ -70,8 +73,10 @@ internal sealed class ManagerSearch(
         }
     }
 
-    private static NodeContact Describe(SearchView now) =>
-        new(now.Own.ClusterAddr) { Member = now.Own.Member, Managers = now.Managers, Predecessors = now.Predecessors };
+    private static NodeContact Describe(SearchView now) => new(now.Own.ClusterAddr)
+    {
+        Member = now.Own.Member, Managers = now.Managers, Predecessors = now.Predecessors, Floating = now.Floating,
+    };
 
     private async Task<bool> FollowClaimantAsync(SearchView now, CancellationToken stop) =>
         Interlocked.Exchange(ref claimant, null) is { } address && TryFollow(await CallAsync(now, [address], stop));
@@ -115,6 +120,7 @@ internal sealed class ManagerSearch(
         var candidates = ManagerSearchPlan.Candidates(now.Own, missing, now.Nodes).Concat(callers.Values).Concat(onLink);
         responses.AddRange(await CallAsync(now, candidates.Where(called.Add), stop));
         responses.AddRange(await CallAsync(now, ManagerSearchPlan.Referrals(missing, responses).Where(called.Add), stop));
+        OnResponses?.Invoke(responses);
         if (TryFollow(responses))
             return;
         foreach (var manager in missing)

@@ -14,6 +14,9 @@ internal sealed record LocateResponse(string Called, NodeId Node, NodeContact Co
 {
     /// <summary>From the certificate too.</summary>
     internal bool IsFromManager { get; init; }
+
+    /// <summary>The node is there, and says that the caller was removed.</summary>
+    internal bool IsDisowned { get; init; }
 }
 
 /// <summary>Decides where a node looks for managers, and which responses it believes.</summary>

@@ -13,6 +13,9 @@ internal sealed record SearchView(NodeIdentity Own, bool HasSession, IReadOnlyLi
     /// <summary>The cluster ports of the other nodes in this node's state. Empty on a worker.</summary>
     internal IEnumerable<string> Nodes { get; init; } = [];
 
+    /// <summary>See <see cref="NodeContact.Floating"/>.</summary>
+    internal IReadOnlyList<string> Floating { get; init; } = [];
+
     /// <summary>See <see cref="NodeContact.Predecessors"/>.</summary>
     internal IReadOnlyList<ulong> Predecessors { get; init; } = [];
 

@@ -25,6 +25,7 @@ internal sealed class FloatingSupervisor : IDisposable
     private readonly LoopServices loop;
     private readonly LoopWork work;
     private readonly FloatingFile file;
+    private readonly BetterHolders betterHolders;
     private readonly FloatingElection[] elections;
     private readonly AsyncLock changeLock = new();
     private readonly Wakeup wakeup = new();
@@ -38,6 +39,7 @@ internal sealed class FloatingSupervisor : IDisposable
     {
         (this.worker, this.loop, work) = (worker, loop, new("floating address", loop.Time, loop.Log));
         file = new(Path.Combine(new NodeIdentityFile(options.DataRoot).Directory, "floating-addresses"));
+        betterHolders = new(loop.Time);
         var drain = new AddressDrain(worker.Floating.Table, proxy, loop.Time);
         elections =
         [
@@ -46,17 +48,28 @@ internal sealed class FloatingSupervisor : IDisposable
         ];
     }
 
+    /// <summary>See <see cref="NodeContact.Floating"/>.</summary>
+    internal IReadOnlyList<string> Offered => hasSession ? [.. worker.Floating.Reported.Select(own => own.Address)] : [];
+
     internal void Observe(Assignments message)
     {
         if (message is { Floating: null, Complete: false })
             return;
         (assigned, hasSession) = (message.Floating ?? new(), true);
+        betterHolders.Clear();
         wakeup.Set();
     }
 
     internal void EndSession() => hasSession = false;
 
-    /// <summary>The managers do not know this node, so its stored right has ended.</summary>
+    /// <summary>Takes what other nodes have <see cref="Offered"/> while this one looks for its managers.</summary>
+    internal void Hear(IEnumerable<string> offered)
+    {
+        foreach (var address in offered)
+            betterHolders.Add(address);
+    }
+
+    /// <summary>The cluster does not know this node, so its stored right has ended.</summary>
     internal void Revoke()
     {
         assigned = new();
@@ -130,7 +143,9 @@ internal sealed class FloatingSupervisor : IDisposable
         // A node that does not hear the holder would become a second one.
         var isVrrpBlocked = worker.Conditions.Current.Any(condition =>
             condition.Type == ConditionTypes.FirewallBlocks && condition.Subject.StartsWith(VrrpGroup.Protocol, StringComparison.Ordinal));
-        var usable = HasStoppedServing() || isWithdrawn || isVrrpBlocked ? [] : subnets.FindAll(subnet => subnet.Conflict is null);
+        var usable = HasStoppedServing() || isWithdrawn || isVrrpBlocked
+            ? []
+            : subnets.FindAll(subnet => subnet.Conflict is null && (hasSession || !betterHolders.Have(subnet.Address.ToString())));
         await Task.WhenAll(elections.Select(
             election => election.ReconcileAsync(usable.Find(subnet => IsOf(election, subnet.Address)), assignment, host, stop)));
         Report(subnets);

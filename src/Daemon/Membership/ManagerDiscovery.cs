@@ -1,4 +1,5 @@
 using Orchestrator.Daemon.Discovery;
+using Orchestrator.Daemon.Floating;
 using Orchestrator.Daemon.Identity;
 using Orchestrator.Daemon.Roles;
 using Orchestrator.Manager.Backups.State;
@@ -15,15 +16,24 @@ internal sealed class ManagerDiscovery
     private readonly IdentityHolder identity;
     private readonly ManagerLinks managers;
     private readonly LocalManager manager;
+    private readonly FloatingSupervisor floating;
     private volatile IReadOnlyList<string> peers;
 
     internal ManagerDiscovery(
-        IdentityHolder identity, CredentialHolder credentials, ManagerLinks managers, LocalManager manager, LoopServices services)
+        IdentityHolder identity, CredentialHolder credentials, ManagerLinks managers, LocalManager manager, FloatingSupervisor floating,
+        LoopServices services)
     {
+        this.floating = floating;
         (this.identity, this.managers, this.manager, peers) = (identity, managers, manager, identity.Current.Peers);
         Link = new(() => identity.Current, services);
         Search = new(View, new DiscoveryNetwork(credentials, Link, services.Time), managers.Found, managers.SearchDue, services)
         {
+            OnResponses = responses =>
+            {
+                if (responses.Any(response => response.IsDisowned))
+                    floating.Revoke();
+                floating.Hear([.. responses.SelectMany(response => response.Contact.Floating)]);
+            },
             Follow = successor =>
             {
                 managers.Dispatcher.SetManagers([successor]);
@@ -65,7 +75,7 @@ internal sealed class ManagerDiscovery
         {
             Spread = managers.Dispatcher.Spread,
             Nodes = Addresses(others),
-            Predecessors = state?.Swarm?.Predecessors ?? [],
+            Floating = floating.Offered, Predecessors = state?.Swarm?.Predecessors ?? [],
             SilentNodes = Addresses(
                 others.Where(node => node.Status is { State: NodeState.Unknown } or { State: NodeState.Down, SilentSince: not null })),
         };

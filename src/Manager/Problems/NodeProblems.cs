@@ -32,12 +32,14 @@ internal static class NodeProblems
         List<ClusterProblem> problems = FindQuorum(state, view) is { } quorum ? [quorum] : [];
         if (view.Leader is null)
             unknown.Add($"{ProblemSubject.Cluster}/{QuorumAtRisk.Aspect}");
+        var silent = index.Managers.Values.Where(node => FindAbsence(node, view, now) is not null)
+            .Select(node => node.DataPathAddr ?? node.Status.Addr).ToList();
         foreach (var node in nodes)
         {
             if (FindAbsence(node, view, now) is { } absence)
                 problems.Add(SilenceCauses.AddToAbsence(absence, state, view, node, now));
             var conditions = node.Status.Conditions.Where(condition => !PortProblems.IsAboutToEnd(state, node, condition))
-                .Where(condition => !SharedFolderProblems.IsServerAway(state, condition))
+                .Where(condition => !SharedFolderProblems.IsServerAway(state, condition) && !IsToldByAbsence(condition, view, silent))
                 .Select(condition => WithDiskUsers(node, From(ProblemSubject.For(node), condition)))
                 .Select(problem => WithMove(state, node, WithPromotion(state, node, problem)));
             if (node.Status.State == NodeState.Down)
@@ -94,6 +96,11 @@ internal static class NodeProblems
         .Where(condition => condition.Type is ConditionTypes.CpuPressure or ConditionTypes.CertificateTimeInvalid
             or ConditionTypes.CertificateStale or ConditionTypes.ManagerUnreachable)
         .Select(condition => From(new(ProblemSubject.Node, view.Self.Value, VolumeReasons.Hostname(state, view.Self)), condition));
+
+    /// <summary>Without a leader, no node is marked down, so the others go on probing the tunnels to the managers that are lost.</summary>
+    /// <param name="silent">The addresses of those managers.</param>
+    private static bool IsToldByAbsence(NodeCondition condition, ManagersView view, List<string?> silent) =>
+        view.Leader is null && condition.Type == ConditionTypes.TunnelDown && silent.Contains(condition.Subject);
 
     private static ClusterProblem? FindAbsence(Node node, ManagersView view, DateTimeOffset now) => node switch
     {

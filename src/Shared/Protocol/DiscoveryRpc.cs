@@ -14,6 +14,9 @@ public sealed record NodeContact(string Address)
     /// <summary>The managers as this node knows them.</summary>
     public IReadOnlyList<ManagerPeer> Managers { get; init => field = value ?? []; } = [];
 
+    /// <summary>The floating addresses that this node could take over. Empty unless it has a session.</summary>
+    public IReadOnlyList<string> Floating { get; init => field = value ?? []; } = [];
+
     /// <summary>From a manager: see <see cref="Swarm.Predecessors"/>.</summary>
     public IReadOnlyList<ulong> Predecessors { get; init => field = value ?? []; } = [];
 }

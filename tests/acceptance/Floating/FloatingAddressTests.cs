@@ -109,6 +109,25 @@ public sealed class FloatingAddressTests
         });
     }
 
+    [Fact]
+    public async Task A_holder_that_alone_has_lost_its_manager_gives_way()
+    {
+        await using var lab = await LabCluster.UpAsync(3, "--managers", "1");
+        var orch = lab.Orch();
+        await orch.RunAsync("service create --name web --mode global --init --publish 8080:80 busybox:latest sleep 1d");
+        await orch.RunAsync($"swarm update --floating-address {Ipv4}");
+        await orch.EventuallyAsync("node inspect --pretty host3", Ipv4);
+        await orch.RunAsync("node update --availability drain host1");
+        await orch.RunAsync("node update --availability drain host2");
+        await lab.Inside("host3").EventuallyAsync("ip -o address", Ipv4);
+        await orch.RunAsync("node update --availability active host2");
+
+        await lab.CutAsync("host3", "host1");
+
+        await lab.Inside("host2").EventuallyAsync("ip -o address", Ipv4);
+        Assert.DoesNotContain(Ipv4, await lab.Inside("host3").RunAsync("ip -o address"));
+    }
+
     /// <summary>Drains the other nodes until the host holds both addresses, and then lets them take part again.</summary>
     private static async Task GatherAsync(LabCluster lab, string host)
     {

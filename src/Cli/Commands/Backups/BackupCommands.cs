@@ -154,7 +154,7 @@ internal static class BackupCommands
                 + "Remove them with \"orch node rm\", and add new ones: orch swarm join-token manager");
         if (reply.Workers > 0)
             lines.Add($"Workers that had a manager at {reply.Addr} reconnect automatically. "
-                + $"On other workers, run: orch swarm join {reply.Addr}");
+                + $"Unless this is a drill, run on the other workers: orch swarm join {reply.Addr}");
         if (reply.Users.Count > 0)
             lines.Add($"Users with their tokens of that time: {string.Join(", ", reply.Users)}. "
                 + "Repeat each later \"orch user rm\", \"orch user rotate\" and \"orch user update\".");

@@ -98,6 +98,8 @@ internal static class BuildWatchCommands
         return new Command("run", "Run again even if the branch has not changed").WithAction(shell, [name], async (call, stop) =>
         {
             var config = await FindAsync(call, call.Get(name), stop);
+            if ((await call.Client.GetAsync<Swarm>("/swarm", stop)).IsPaused)
+                throw new CommandException("this cluster was restored, and runs no watch until \"orch swarm resume\"");
             var next = (BuildWatch.FromConfig(config.Spec)! with { Commit = "", State = "waiting" }).ToConfig();
             await call.Client.SendAsync(HttpMethod.Post, $"/configs/{config.Id}/update?version={config.Version.Index}", next, stop);
             return 0;

@@ -110,7 +110,7 @@ internal static class VolumeProblems
                 ("target", Hostname(state, volume.Primary))) with { Since = left.At };
         }
 
-        if (volume.Restore is { FailedAt: { } failedAt } restore)
+        if (volume.Restore is { FailedAt: { } failedAt, IsCancelled: false } restore)
             yield return VolumeRestoreFailed.On(Subject(volume), ("error", restore.Error)) with { Since = failedAt, IsConfidential = true };
         if (volume.Status.Repair is { At: var at } repair)
         {

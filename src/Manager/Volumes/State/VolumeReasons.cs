@@ -70,12 +70,15 @@ internal static class VolumeReasons
         var pin = blocker is null ? null : FindPinnedPath(state, volume);
         var older = volume.FormerCopies.Where(copy => copy.KeptAs is not null && copy.KeptAs != volume.Name)
             .Where(copy => state.Nodes.GetValueOrDefault(copy.Node) is { Status.State: NodeState.Ready }).MaxBy(copy => copy.Epoch);
+        var clients = (volume.Share?.Services ?? []).Select(id => state.Services.GetValueOrDefault(id)?.Spec.Name)
+            .OfType<string>().ToList();
         return (!hasCopy ? VolumeNodeLost : blocker is null ? VolumeFailoverWaits : VolumeFailoverBlocked).On(
             Subject(volume), ("node", Hostname(state, volume.Primary)), ("removed", !state.Nodes.ContainsKey(volume.Primary)),
             ("disk", volume.LeaseRevokedAt is not null && volume.IsOnFailedDisk(state)),
             ("reason", blocker), ("rejoin", volume.MayRejoin(state)), ("backup", volume.Policy.Backup is { Dump: null }),
             ("idle", !volume.Tasks(state).Any(task => task.IsLive)), ("tie", pin?.Name), ("path", pin?.NodePath),
-            ("copy", older?.KeptAs), ("holder", older is null ? null : Hostname(state, older.Node)));
+            ("clients", clients.Count > 0 ? OnlyCopyText.Join(clients) : null), ("copy", older?.KeptAs),
+            ("holder", older is null ? null : Hostname(state, older.Node)));
     }
 
     /// <summary>A task's error is stored as text, so it must not advise giving up the data of a node that may only be slow.</summary>

@@ -146,7 +146,7 @@ internal static class VolumeRequestSteps
 
     /// <summary>A restore that has not succeeded is taken back, if the primary still has the former data under the volume's name.</summary>
     private static OwnedVolume TakeBackRestore(ClusterState state, OwnedVolume volume) =>
-        volume.Restore is { IsDownloading: true } restore ? volume with { Restore = restore with { Error = "it was cancelled" } }
+        volume.Restore is { IsDownloading: true } restore ? volume with { Restore = restore with { Error = VolumeRestore.Cancelled } }
         : VolumeEdits.FindReplaced(volume) is not { } former ? volume with { Reset = null }
         : VolumeEdits.BeginEpoch(
             state, volume with { FormerCopies =

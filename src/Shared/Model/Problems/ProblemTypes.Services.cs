@@ -43,7 +43,7 @@ public static partial class ProblemTypes
         OfTasks("if the program only starts slowly, give its health check a longer start_period", "log healthCheck", Logs, 10);
 
     public static ProblemType TaskNotReady { get; } =
-        OfTasks("the program gets no traffic while its readiness check fails", "log", Logs, 10);
+        OfTasks("the task gets no traffic while it is paused, or while its readiness check fails", "log", Logs, 10);
 
     /// <summary>A tool may stop a container for a short time, as for a backup. This is the cause until the task serves again.</summary>
     public static ProblemType TaskStopped { get; } = OfTasks(

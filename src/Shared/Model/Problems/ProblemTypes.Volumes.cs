@@ -264,7 +264,8 @@ public static partial class ProblemTypes
         new(Critical, Title + " is not available", message)
         {
             Advice = advice, Remedies = $"{remedies} volume", Aspect = "data", KeepsAdvice = true,
-            Effect = Title + " is not available[reason? ({reason})]", Breaks = Resources.Data, Needs = Resources.Host,
+            Effect = Title + " is not available[reason? ({reason})][clients?, so {clients} cannot use it]",
+            Breaks = Resources.Data, Needs = Resources.Host,
         },
         code);
 

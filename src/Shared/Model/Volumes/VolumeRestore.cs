@@ -8,6 +8,9 @@ namespace Orchestrator.Shared.Model.Volumes;
 /// </summary>
 public sealed record VolumeRestore
 {
+    /// <summary>The <see cref="Error"/> of a restore that a user has taken back.</summary>
+    public const string Cancelled = "it was cancelled";
+
     /// <summary>The same for all volumes of one request.</summary>
     [JsonPropertyName("ID")] public required string Id { get; init; }
 
@@ -33,6 +36,9 @@ public sealed record VolumeRestore
 
     /// <summary>The leader's time at which it saw the <see cref="Error"/>.</summary>
     public DateTimeOffset? FailedAt { get; init; }
+
+    [JsonIgnore]
+    public bool IsCancelled => Error == Cancelled;
 
     /// <summary>The tasks still run on the former data.</summary>
     [JsonIgnore]

@@ -71,7 +71,7 @@ public sealed class BackupCommandTests : IAsyncLifetime
             The swarm of 2026-03-01 12:00:00 UTC is restored. Services: 2, secrets: 1, configs: 0, networks: 3.
             This node (n1) is its only manager, with the id and the labels of host1.
             Managers that are now down: host2, host3. Remove them with "orch node rm", and add new ones: orch swarm join-token manager
-            Workers that had a manager at 192.0.2.1:2377 reconnect automatically. On other workers, run: orch swarm join 192.0.2.1:2377
+            Workers that had a manager at 192.0.2.1:2377 reconnect automatically. Unless this is a drill, run on the other workers: orch swarm join 192.0.2.1:2377
             Users with their tokens of that time: ann, ci. Repeat each later "orch user rm", "orch user rotate" and "orch user update".
             The cluster runs its services, but its backups, schedules, watches, DNS records, certificates and alerts are paused.
             If this is no drill, and the original is gone for good, run: orch swarm resume

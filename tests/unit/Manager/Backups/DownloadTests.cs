@@ -66,6 +66,7 @@ public sealed class DownloadTests
 
         Assert.Equal(task, Serving(scene));
         Assert.All(Both(scene), volume => Assert.Equal((1ul, false), (volume.Epoch, volume.IsRestoring)));
+        Assert.Empty(VolumeProblems.List(scene.State, scene.Volume("shop_data"), scene.Scene.Now));
         Assert.Equal(RefusalKind.Conflict, scene.Do(new CancelRestore("shop_data") { At = scene.Scene.Now }).Refusal?.Kind);
     }
 
