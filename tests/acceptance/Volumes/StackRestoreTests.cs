@@ -27,7 +27,7 @@ public sealed class StackRestoreTests
         var failed = await orch.TryAsync("volume restore shop");
         TestContext.Current.TestOutputHelper?.WriteLine(failed.Output + failed.Error);
         Assert.Equal(1, failed.ExitCode);
-        Assert.Matches("stays stopped.*\n  shop_rows +is restored\n  shop_uploads +is unchanged\n", failed.Error);
+        Assert.Matches("(?s)stays stopped.*\n  shop_rows +is restored\n.*  shop_uploads +is unchanged\n", failed.Error);
         await orch.ShowsAsync("service ps -q --filter desired-state=running shop_db shop_web shop_cache", "^$");
         await TypeAsync(orch, failed.Error, "To undo it: ");
         await HasAsync(orch, "later", "later");

@@ -45,6 +45,7 @@ internal sealed class StackBackupSearch(Invocation call, RepositoryFlags reposit
     internal List<GroupRestore> ListRestores(StackBackup backup) =>
     [
         .. from one in listed
+           orderby backup.Snapshots[one.Overview.Volume.Name].IsEmpty
            group one by GroupOf(one.Overview) into members
            let first = members.First()
            let snapshot = backup.Snapshots[first.Overview.Volume.Name]

@@ -130,9 +130,9 @@ internal sealed class StackRestore(Invocation call, RepositoryFlags repository, 
         var names = backup.Snapshots.Keys.Order(StringComparer.Ordinal).ToList();
         var width = names.Max(name => name.Length);
 
-        // A promotion takes the other volumes of the group along.
-        var undo = restores.Select(restore => restore.Volume).Where(follower.Changing.Contains)
-            .Select(name => (Name: name, Copy: follower.Restored.GetValueOrDefault(name))).ToList();
+        // A promotion takes the other volumes of the group along. A volume that was empty and has stayed so needs none.
+        var undo = restores.Where(restore => follower.Changing.Contains(restore.Volume) && !HasStayedEmpty(restore))
+            .Select(restore => (Name: restore.Volume, Copy: follower.Restored.GetValueOrDefault(restore.Volume))).ToList();
         List<string> lines =
         [
             $"Stack {stack} stays stopped, because its restore is not complete:",
@@ -147,6 +147,9 @@ internal sealed class StackRestore(Invocation call, RepositoryFlags repository, 
 
         return lines;
     }
+
+    private bool HasStayedEmpty(GroupRestore restore) =>
+        restore.Snapshot.IsEmpty && follower.Restored.TryGetValue(restore.Volume, out var copy) && copy is null;
 
     private string DescribeVolume(string name) => name switch
     {

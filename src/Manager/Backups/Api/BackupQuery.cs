@@ -52,7 +52,8 @@ public sealed record BackupQuery(string Volume, VolumeBackupPolicy Policy, NodeI
     public static Dictionary<string, string> ListRestoredWith(ClusterState state) => (
         from volume in state.Volumes.Values
         where HasSnapshots(volume)
-        let first = new VolumeGroup(state, volume).Volumes.Where(HasSnapshots).OrderBy(IsKnownToBeEmpty).First()
+        let first = new VolumeGroup(state, volume).Volumes.Where(HasSnapshots).OrderBy(IsKnownToBeEmpty)
+            .ThenBy(one => one.IsUnwritten || one.Status.SizeBytes == 0).First()
         where first.Name != volume.Name
         select KeyValuePair.Create(volume.Name, first.Name)).ToDictionary(StringComparer.Ordinal);
 
@@ -87,7 +88,7 @@ public sealed record BackupQuery(string Volume, VolumeBackupPolicy Policy, NodeI
 
     private static bool HasSnapshots(OwnedVolume volume) => volume.Policy.Backup is { Dump: null };
 
-    /// <summary>Such a volume has no snapshot with which a restore could match those of its group.</summary>
+    /// <summary>Such a volume, saved by a release before 0.16.0, has no snapshot to match those of its group.</summary>
     private static bool IsKnownToBeEmpty(OwnedVolume volume) => volume.Status.Backup?.Snapshot is null
         && (volume.IsUnwritten || volume.Status.Backup?.SnapshotTime is not null);
 
