@@ -33,7 +33,7 @@ internal sealed class ManagerSearch(
     /// <summary>Makes a successor this worker's only manager.</summary>
     internal required Action<ManagerPeer> Follow { get; init; }
 
-    /// <summary>Gets what other nodes have responded while a manager is missing.</summary>
+    /// <summary>Gets what known nodes have responded while a manager is missing.</summary>
     internal Action<IReadOnlyList<LocateResponse>>? OnResponses { get; init; }
 
     /// <summary>Serves another node's call. A manager's call is no proof of its address, which the next round checks.</summary>
@@ -120,7 +120,7 @@ internal sealed class ManagerSearch(
         var candidates = ManagerSearchPlan.Candidates(now.Own, missing, now.Nodes).Concat(callers.Values).Concat(onLink);
         responses.AddRange(await CallAsync(now, candidates.Where(called.Add), stop));
         responses.AddRange(await CallAsync(now, ManagerSearchPlan.Referrals(missing, responses).Where(called.Add), stop));
-        OnResponses?.Invoke(responses);
+        OnResponses?.Invoke(responses.FindAll(response => ManagerSearchPlan.IsFromKnownHost(now, response)));
         if (TryFollow(responses))
             return;
         foreach (var manager in missing)

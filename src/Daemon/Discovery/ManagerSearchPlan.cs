@@ -61,6 +61,10 @@ internal static class ManagerSearchPlan
          where one.IsFromManager && ClaimsSuccession(one.Contact, view)
          select new ManagerPeer { NodeId = one.Node, Address = one.Called, Member = one.Contact.Member }).FirstOrDefault();
 
+    /// <summary>False for a host that has only responded to the query on the link, which may be a drill's.</summary>
+    internal static bool IsFromKnownHost(SearchView view, LocateResponse response) => view.Own.Peers
+        .Concat(view.Managers.Select(manager => AddressText.HostOf(manager.Address))).Contains(AddressText.HostOf(response.Called));
+
     /// <summary>The peers to store. Those that are gone stay at the end, because all nodes may be shutting down.</summary>
     internal static IReadOnlyList<string> Remember(IReadOnlyList<string> stored, OverlayTable table)
     {

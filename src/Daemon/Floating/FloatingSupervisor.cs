@@ -83,10 +83,12 @@ internal sealed class FloatingSupervisor : IDisposable
         var seen = (program, program is null ? default : File.GetLastWriteTimeUtc(program));
         if (seen == inspected)
             return;
-        inspected = seen;
         var about = program is null
             ? null
             : await new ChildProcess([program, "--version"]) { KeepsOutput = true }.RunAsync(InspectionTimeout, loop.Time, stop);
+        if (about is { IsTimedOut: true })
+            throw new IOException($"{program} has not responded");
+        inspected = seen;
         worker.Floating.NeedsVrrp2 = about is not null && VrrpPlan.NeedsVersion2(about.Errors + about.Output);
     }, stop);
 

@@ -75,7 +75,7 @@ internal sealed class ActiveNode : IAsyncDisposable
         renewal = new(Credentials, files.Credentials, authority, new(parts.Time, log) { Jitter = SwarmParts.Jitter });
         catalog = new(Manager, Managers);
         Registry = new(parts, Credentials, catalog);
-        discovery = new(Identity, Credentials, Managers, Manager, parts.Floating, new(parts.Time, log) { Jitter = SwarmParts.Jitter });
+        discovery = new(Identity, Credentials, Managers, Manager, parts);
         roles = new(files, Identity, Manager, renewal, new(parts.Time, log) { Jitter = SwarmParts.Jitter });
     }
 

@@ -20,10 +20,10 @@ internal sealed class ManagerDiscovery
     private volatile IReadOnlyList<string> peers;
 
     internal ManagerDiscovery(
-        IdentityHolder identity, CredentialHolder credentials, ManagerLinks managers, LocalManager manager, FloatingSupervisor floating,
-        LoopServices services)
+        IdentityHolder identity, CredentialHolder credentials, ManagerLinks managers, LocalManager manager, SwarmParts parts)
     {
-        this.floating = floating;
+        var services = new LoopServices(parts.Time, parts.Log) { Jitter = SwarmParts.Jitter };
+        floating = parts.Floating;
         (this.identity, this.managers, this.manager, peers) = (identity, managers, manager, identity.Current.Peers);
         Link = new(() => identity.Current, services);
         Search = new(View, new DiscoveryNetwork(credentials, Link, services.Time), managers.Found, managers.SearchDue, services)

@@ -38,8 +38,7 @@ internal static class Features
         new("project files", SendFilesAsync, Sync(lab => Assert.Equal("hello", Assert.Single(Running(lab)).Read("site/page")))),
         new("floating address", FloatAsync, Sync(MembersTakePart))
         {
-            CheckPausedAsync =
-                Sync(lab => Assert.Empty(lab.State.Nodes.Keys.SelectMany(id => FloatingNodes.Assign(lab.State, id).Addresses))),
+            CheckPausedAsync = Sync(lab => Assert.Empty(FloatingNodes.Assign(lab.State, lab.Cluster.Leader.Self).Addresses)),
         },
         new("takeover", PrepareSuccessorsAsync, Sync(HasSuccessors)),
         new("routes", lab => lab.DeployWebAsync("deploy: {replicas: 2}, x-orch: {routes: [{host: shop.example, tls: false, port: 80}]}"),

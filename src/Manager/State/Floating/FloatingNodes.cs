@@ -1,4 +1,3 @@
-using System.Net;
 using System.Runtime.CompilerServices;
 using Orchestrator.Manager.Routes.State;
 using Orchestrator.Manager.State.Nodes;
@@ -23,12 +22,14 @@ internal static class FloatingNodes
     {
         if (state.Swarm?.Spec.Floating is not { } config || !state.Nodes.TryGetValue(id, out var node) || !HasLabel(state, node))
             return new();
+
+        // A drill may be on its original's LAN. A worker that has outlived the managers goes on.
+        var isSurvivor = node.ManagerStatus is null && node.CreatedAt < state.Swarm.RestoredAt;
+        if (state.IsPaused && !isSurvivor)
+            return new();
         var census = Censuses.GetValue(state, Count);
         var allowed = config.Addresses.Where(address => IsPreferred(state, node) || !census.Preferred.Contains(address)).ToList();
 
-        // A drill may be on its original's LAN. A node that has outlived the managers goes on.
-        if (state.IsPaused)
-            allowed.RemoveAll(address => NodeFloatingAddress.Find(node, address) is null);
         var unheld = state.IsPaused ? [] : allowed.FindAll(address => !census.Held.Contains(address));
         return new() { Addresses = allowed, UsesVersion2 = census.UsesV2, Claims = [.. unheld.Select(Claim)] };
 
@@ -46,9 +47,9 @@ internal static class FloatingNodes
     /// <summary>Only the nodes with the proxies' label serve routes.</summary>
     internal static bool HasLabel(ClusterState state, Node node) => ProxyNodes.HasLabel(state.RouteIndex.Config, node);
 
-    private static (bool, bool, bool?, bool, string)? InputsOf(ClusterState state, Node? node) =>
+    private static (bool, NodeState, bool?, bool, string)? InputsOf(ClusterState state, Node? node) =>
         node is null ? null : (
-            IsPreferred(state, node), node.Status.State == NodeState.Down, node.Description?.NeedsVrrp2, KnowsVersion2([node]),
+            IsPreferred(state, node), node.Status.State, node.Description?.NeedsVrrp2, KnowsVersion2([node]),
             string.Join(' ', node.Description?.FloatingAddresses ?? []));
 
     private static Census Count(ClusterState state)
@@ -59,23 +60,28 @@ internal static class FloatingNodes
                        from own in node.Description?.FloatingAddresses.OfType<NodeFloatingAddress>() ?? []
                        select (node, own)).ToLookup(report => report.node.Status.State == NodeState.Down);
         return new(
-            Preferred: [.. reports[false].Where(report => IsPreferred(state, report.node)).Select(report => report.own.Address)],
+            Preferred: [.. reports[false].Where(report => IsReadyAndPreferred(report.node)).Select(report => report.own.Address)],
             Held: [.. reports[false].Where(report => report.own.IsHeld).Select(report => report.own.Address)],
             HeldByDown: [.. reports[true].Where(report => report.own.IsHeld).Select(report => report.own.Address)],
             UsesV2: labelled.Exists(node => node.Description?.NeedsVrrp2 == true) && KnowsVersion2(nodes));
+
+        bool IsReadyAndPreferred(Node node) => node.Status.State == NodeState.Ready && IsPreferred(state, node);
     }
 
     private static bool KnowsVersion2(IEnumerable<Node> nodes) => !ClusterCapabilities.Vrrp2.Check(nodes).Any();
 
     private static bool IsPreferred(ClusterState state, Node node) =>
         HasLabel(state, node) && node is { Spec.Availability: not NodeAvailability.Drain, Status.DataRootFailedAt: null }
-        && !PublicAddresses.HasFailingProxy(node) && !IsCutOff(node);
+        && !PublicAddresses.HasFailingProxy(node) && !IsCutOff(state, node);
 
     /// <summary>Both ends report a broken tunnel, so one of them does not show which node is at fault.</summary>
-    private static bool IsCutOff(Node node)
+    private static bool IsCutOff(ClusterState state, Node node)
     {
         var broken = node.Status.Conditions.Where(one => one.Type == ConditionTypes.TunnelDown).Select(one => one.Subject).ToList();
-        return broken.Contains("") || broken.Count(subject => IPAddress.TryParse(subject, out _)) > 1;
+        return broken.Contains("") || (broken.Count > 1 && state.Nodes.Values.Count(IsUpAndUnreached) > 1);
+
+        bool IsUpAndUnreached(Node peer) =>
+            peer.Status.State == NodeState.Ready && broken.Contains(peer.DataPathAddr ?? peer.Status.Addr ?? "");
     }
 
     /// <param name="Preferred">The addresses for which a preferred node takes part.</param>

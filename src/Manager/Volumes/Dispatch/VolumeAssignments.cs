@@ -1,4 +1,5 @@
 using Orchestrator.Manager.Backups.Dispatch;
+using Orchestrator.Manager.Backups.State;
 using Orchestrator.Manager.Previews.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Networking;
@@ -33,7 +34,8 @@ internal static class VolumeAssignments
             return after.Nodes.Keys;
         var edited = after.Volumes.ChangesSince(before.Volumes).Where(change => !IsSameForNodes(change.Before, change.After))
             .SelectMany(change => (change.Before?.Nodes ?? []).Concat(change.After?.Nodes ?? []));
-        var readdressed = after.Nodes.ChangesSince(before.Nodes).Where(change => Address(change.Before) != Address(change.After))
+        var readdressed = after.Nodes.ChangesSince(before.Nodes)
+            .Where(change => Address(before, change.Before) != Address(after, change.After))
             .SelectMany(change => after.VolumeIndex.OnNode(change.Key)).SelectMany(name => after.Volumes[name].Nodes);
 
         // Secrets seldom change, so this pass over the volumes needs no index.
@@ -89,7 +91,7 @@ internal static class VolumeAssignments
     private static Dictionary<string, string> Addresses(ClusterState state, OwnedVolume volume, NodeId node) =>
         (from id in volume.Nodes.Distinct()
          where id != node
-         let address = Address(state.Nodes.GetValueOrDefault(id))
+         let address = Address(state, state.Nodes.GetValueOrDefault(id))
          where address is not null
          select KeyValuePair.Create(id.Value, address)).ToDictionary(StringComparer.Ordinal);
 
@@ -99,7 +101,8 @@ internal static class VolumeAssignments
             ? new() { Repository = from.To, Password = password, Env = state.SecretData(from.Env) ?? [] }
             : null;
 
-    private static string? Address(Node? node) => WireGuardNodes.DialAddress(node);
+    private static string? Address(ClusterState state, Node? node) =>
+        node is not null && PauseSteps.MayCall(state, node) ? WireGuardNodes.DialAddress(node) : null;
 
     private static AssignedPayload? Payload(ClusterState state, string? name) => name is not null && state.SecretNamed(name) is { } secret
         ? new() { Id = secret.Id, Name = name, Data = secret.Spec.Data ?? [] }

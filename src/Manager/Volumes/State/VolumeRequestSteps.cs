@@ -58,10 +58,16 @@ internal static class VolumeRequestSteps
     {
         if (Find(draft, command) is not { } volume)
             return;
-        var restoring = new VolumeGroup(draft.State, volume).Volumes.Where(one => one.IsRestoring).ToList();
+        var group = new VolumeGroup(draft.State, volume).Volumes.ToList();
+        var restoring = group.FindAll(one => one.IsRestoring);
+        var isSwapping = restoring.Exists(one => one is { Reset: null, Restore: null or { IsDownloading: false } });
+        var replaced = group.Find(one => isSwapping && one is { IsRestoring: false, Origin.Kind: VolumeOriginKind.Restore });
         var isUndone = restoring.TrueForAll(one => !TakeBackRestore(draft.State, one).IsRestoring);
         if (restoring.Count == 0)
             draft.Refuse(RefusalKind.Conflict, $"volume {volume.Name} is not being restored");
+        else if (replaced is not null)
+            draft.Refuse(RefusalKind.Conflict, $"volume {replaced.Name} of the same tasks has its restored data already. Let the restore "
+                + "end, and undo it with \"orch volume promote\"");
         else if (!isUndone)
             draft.Refuse(RefusalKind.Conflict, $"volume {volume.Name} has no former data to go back to. Restore another snapshot, or "
                 + $"let it begin empty with \"orch volume abandon {volume.Name}\"");

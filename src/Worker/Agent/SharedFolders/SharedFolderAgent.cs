@@ -71,7 +71,6 @@ internal sealed class SharedFolderAgent(SharingHost host, VolumeServices service
         var roles = listRoles().Where(RelayPlan.Mounts).ToDictionary(role => role.Record.Name, StringComparer.Ordinal);
         if (roles.Count == 0 && !Directory.Exists(host.Paths.Root))
             return null;
-        await host.HoldWriters(roles.Values.Select(role => role.Record), stop);
         foreach (var volume in host.Servers.List().Where(name => roles.GetValueOrDefault(name) is not { IsPrimary: true }).ToList())
             await StopServerAsync(volume);
         var relay = await ConfigureRelayAsync(stop);
@@ -79,6 +78,8 @@ internal sealed class SharedFolderAgent(SharingHost host, VolumeServices service
         foreach (var (name, role) in roles)
             next[name] = await MountAsync(role, relay, stop) is { } text ? Fault(name, text) : null;
         Publish(next.ToImmutable());
+        await services.Work.TryAsync(
+            "pausing the writers of a shared folder", () => host.HoldWriters(roles.Values.Select(role => role.Record), stop), stop);
 
         // A role can be missing for a moment, as after a restore of the managers, and no container gets an ended mount back.
         foreach (var volume in host.Mounts.List().Where(name => !roles.ContainsKey(name) && !ListContainers(name).Any()))

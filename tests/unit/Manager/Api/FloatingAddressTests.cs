@@ -95,10 +95,17 @@ public sealed class FloatingAddressTests : AppliedApiScene
     [InlineData(ConditionTypes.TunnelDown, "", false)]
     [InlineData(ConditionTypes.TunnelDown, "10.0.0.3 10.0.0.4", false)]
     [InlineData(ConditionTypes.TunnelDown, "10.0.0.3", true)]
+    [InlineData(ConditionTypes.TunnelDown, "10.0.0.3 10.0.0.9", true)]
     [InlineData(ConditionTypes.DiskFull, "/data", true)]
     public async Task A_node_that_cannot_serve_gives_way_to_one_that_can(string type, string subjects, bool takesPart)
     {
         await SetAsync(Address);
+        foreach (var peer in new[] { 3, 4 })
+        {
+            Scene.Do(new JoinNode(Scene.NodeOf(peer)) { At = Scene.Now });
+            Scene.Do(new RegisterNode(Scene.NodeOf(peer).Id, Scene.NodeOf(peer).Description!, $"10.0.0.{peer}:2377") { At = Scene.Now });
+        }
+
         Report(2, isHeld: false);
         Report(1, isHeld: true, [.. subjects.Split(' ').Select(subject => new NodeCondition { Type = type, Subject = subject, Message = "m", Since = Scene.Now })]);
         Assert.Equal(takesPart, FloatingNodes.Assign(State, new("node-1")).Addresses.Count > 0);

@@ -64,6 +64,7 @@ internal sealed record RecoveryPlan(ImmutableArray<RecoveredContainer> Keep, Imm
             {
                 Status = ContainerStatus.Running,
                 Paused = record.Paused,
+                PausedForDisk = state.PausedForDisk && (record.Paused || !state.Paused), // a trial is no unpause by a person
                 Pid = record.Pid,
                 StartedAt = record.StartedAt,
                 StoppedByUser = state.Status == ContainerStatus.Running && state.StoppedByUser,
