@@ -18,7 +18,7 @@ public sealed class PromotionTests
         var second = await lab.RunningAsync(epoch: 2);
         await lab.ExecAsync(second, "test ! -e /data/row && echo other >/data/row");
         await lab.Hosts.PowerOnAsync(first.Host);
-        await orch.EventuallyAsync("volume ls", $"--from {first.Host}:data.diverged-1");
+        await orch.EventuallyAsync("volume inspect data", $"--from {first.Host}:data.diverged-1");
 
         await orch.RefusedAsync($"volume promote data --from {first.Host}:data.diverged-7", "no such copy");
         await orch.RunAsync("volume promote data --from data.diverged-1");
