@@ -64,7 +64,7 @@ public sealed class WatchCommandTests
         await using var engine = await FakeEngine.StartAsync();
         var config = new Config { Id = "c1", Version = new(7), Spec = Watch.ToConfig() };
         engine.On("GET /configs", Encoding.UTF8.GetString(ModelJson.Write<IReadOnlyList<Config>>([config])));
-        engine.On("POST /configs/c1/update", "");
+        engine.On("POST /configs/c1/update", "").On("GET /swarm", """{"ID":"c"}""");
         var ran = await engine.RunAsync("build", "watch", "run", "shop");
         Assert.Equal((0, ""), (ran.Code, ran.Error));
         Assert.EndsWith("?version=7", engine.Calls[^1].Call, StringComparison.Ordinal);
