@@ -33,7 +33,7 @@ public static class StackBackupPlan
         return Find(volumes, newest.Name, newest.Snapshots[^1]);
     }
 
-    /// <summary>The newest backup that has missed no volume, however old it is; null if there is none.</summary>
+    /// <summary>The newest complete backup, of any age. Null if every backup lacks a volume.</summary>
     public static StackBackup? FindComplete(IReadOnlyList<SavedVolume> volumes)
     {
         // A backup after the last snapshot of any volume is under way, or has failed for that volume.

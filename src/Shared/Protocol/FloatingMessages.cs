@@ -16,5 +16,5 @@ public sealed record FloatingAssignment
         && Addresses.SequenceEqual(other.Addresses, StringComparer.Ordinal) && Claims.SequenceEqual(other.Claims);
 }
 
-/// <summary>The order to take an address from whoever has it, if no member has got it after some time.</summary>
+/// <summary>Tells a node to preempt the holder of an address, if no member holds that address after the delay.</summary>
 public sealed record FloatingClaim(string Address, TimeSpan After);

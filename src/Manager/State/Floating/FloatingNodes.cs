@@ -71,14 +71,18 @@ internal static class FloatingNodes
     private static bool KnowsVersion2(IEnumerable<Node> nodes) => !ClusterCapabilities.Vrrp2.Check(nodes).Any();
 
     private static bool IsPreferred(ClusterState state, Node node) =>
-        HasLabel(state, node) && node is { Spec.Availability: not NodeAvailability.Drain, Status.DataRootFailedAt: null }
-        && !PublicAddresses.HasFailingProxy(node) && !IsCutOff(state, node);
+        HasLabel(state, node) && node.Spec.Availability != NodeAvailability.Drain && !CannotServe(state, node);
+
+    private static bool CannotServe(ClusterState state, Node node) =>
+        node.Status.DataRootFailedAt is not null || PublicAddresses.HasFailingProxy(node) || IsCutOff(state, node);
 
     /// <summary>Both ends report a broken tunnel, so one of them does not show which node is at fault.</summary>
     private static bool IsCutOff(ClusterState state, Node node)
     {
         var broken = node.Status.Conditions.Where(one => one.Type == ConditionTypes.TunnelDown).Select(one => one.Subject).ToList();
-        return broken.Contains("") || (broken.Count > 1 && state.Nodes.Values.Count(IsUpAndUnreached) > 1);
+        var areAllDown = broken.Contains("");
+        var missesSeveralPeers = broken.Count > 1 && state.Nodes.Values.Count(IsUpAndUnreached) > 1;
+        return areAllDown || missesSeveralPeers;
 
         bool IsUpAndUnreached(Node peer) =>
             peer.Status.State == NodeState.Ready && broken.Contains(peer.DataPathAddr ?? peer.Status.Addr ?? "");
