@@ -35,8 +35,20 @@ public static partial class FileTree
 
     /// <summary>Passes on each name of a directory that was just opened for reading, without keeping the names.</summary>
     /// <param name="isEnough">Ends the listing early. It is asked after each buffer of names.</param>
+    public static void ReadNames(SafeFileHandle readable, Action<string> found, Func<bool>? isEnough = null) =>
+        ReadEntries(readable, (name, _) => found(name), isEnough);
+
+    /// <summary>The names in an open directory with their inode numbers, which cost no further system call.</summary>
+    public static List<(string Name, ulong Inode)> Entries(SafeFileHandle folder)
+    {
+        using var readable = FileOps.OpenForReading(folder, ".");
+        var entries = new List<(string, ulong)>();
+        ReadEntries(readable, (name, inode) => entries.Add((name, inode)), isEnough: null);
+        return entries;
+    }
+
     [SkipLocalsInit]
-    public static void ReadNames(SafeFileHandle readable, Action<string> found, Func<bool>? isEnough = null)
+    private static void ReadEntries(SafeFileHandle readable, Action<string, ulong> found, Func<bool>? isEnough)
     {
         const int nameOffset = 19; // struct linux_dirent64: inode (8), offset (8), length (2), type (1), name
         Span<byte> buffer = stackalloc byte[16 * 1024];
@@ -48,7 +60,7 @@ public static partial class FileTree
                 var name = entries[nameOffset..];
                 name = name[..name.IndexOf((byte)0)];
                 if (!name.SequenceEqual("."u8) && !name.SequenceEqual(".."u8))
-                    found(FileNames.Read(name));
+                    found(FileNames.Read(name), BinaryPrimitives.ReadUInt64LittleEndian(entries));
                 entries = entries[BinaryPrimitives.ReadUInt16LittleEndian(entries[16..])..];
             }
         }

@@ -29,8 +29,6 @@ public sealed unsafe partial class TracedProcess
         x64: new Layout(0xc000003e, Registers: 27, Counter: 16, InstructionBytes: 2, Arguments: [14, 13, 12, 7], Number: 15, Wait4: 61),
         arm64: new Layout(0xc00000b7, Registers: 34, Counter: 32, InstructionBytes: 4, Arguments: [0, 1, 2, 3], Number: null, Wait4: 260));
 
-    private static readonly long Readv = ByArchitecture.Choose(x64: 19, arm64: 65);
-
     private readonly int pid;
     private readonly SafeFileHandle pidFd;
 
@@ -69,14 +67,6 @@ public sealed unsafe partial class TracedProcess
         }
         while (collected > 0);
         Transfer(SetRegisters, GeneralRegisters, original.AsSpan());
-    }
-
-    /// <summary>Holds a thread before its next call of readv(2). One that waits in that call begins it again.</summary>
-    /// <inheritdoc cref="CollectChildren"/>
-    public void RunUntilReadv(Func<bool> mayWait)
-    {
-        for (var stop = AwaitStop(mayWait); stop.Kind != CallEntry || stop.Number != Readv;)
-            stop = mayWait() ? Resume(signal: 0, mayWait) : throw new LinuxException($"wait for a read of thread {pid}", Errno.ETIMEDOUT);
     }
 
     /// <summary>Lets the process go on. False: it is not held, for example because it is being killed.</summary>

@@ -35,7 +35,6 @@ using Orchestrator.Worker.Network.Overlay;
 using Orchestrator.Worker.SharedFolders;
 using Orchestrator.Worker.Volumes;
 using Orchestrator.Worker.Volumes.Csi;
-using Orchestrator.Worker.Volumes.SharedFolders;
 
 namespace Orchestrator.Worker;
 
@@ -233,13 +232,14 @@ public sealed partial class WorkerHost : IAsyncDisposable
     /// <summary>The description of this host that its agent sends to the managers.</summary>
     public async Task<NodeDescription> DescribeAsync() => NodeFacts.WithVolumeDrivers(
         NodeFacts.WithGenericResources(
-            NodeFacts.Describe(options.EngineVersion, settings.LabelValues, MachineFacts.Read().Memory), settings.Offered(Cdi)),
+            (await SharedFolders.TryGlusterFsAsync())(
+                NodeFacts.Describe(options.EngineVersion, settings.LabelValues, MachineFacts.Read().Memory)),
+            settings.Offered(Cdi)),
         await VolumeDriversAsync()) with
     {
         UsedRanges = await UsedRangesAsync(),
         TunnelKey = await networks.TunnelKeyAsync(),
         WireGuard = networks.WireGuard.Status, IsBehindNat = networks.WireGuard.IsBehindNat,
-        HasGlusterFs = GlusterFs.IsInstalled ? true : null,
         CsiInfo = await clusterVolumes.Plugins.DescribeAsync(),
     };
 
@@ -263,7 +263,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
                 WireGuard = networks.WireGuard,
                 Labels = () => settings.LabelValues, FloatingAddresses = () => Floating.Reported, NeedsVrrp2 = () => Floating.NeedsVrrp2,
                 GenericResources = () => settings.Offered(Cdi),
-                VolumeDrivers = VolumeDriversAsync, HasGlusterFs = () => GlusterFs.IsInstalled,
+                VolumeDrivers = VolumeDriversAsync, TryGlusterFs = SharedFolders.TryGlusterFsAsync,
                 Volumes = (OwnedVolumes, peers), VolumeInventory = new(Volumes, Containers, options.Time),
                 CsiPlugins = clusterVolumes.Plugins.DescribeAsync,
                 ClusterVolumes = clusterVolumes.CreateAgent(new(options.Time, log) { Jitter = Jitter }),

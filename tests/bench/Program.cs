@@ -62,6 +62,7 @@ return args switch
     ["builds", .. var rest] => await BuildBench.RunAsync(rest),
     ["journal", .. var rest] => await JournalBench.RunAsync(rest),
     ["volumes", .. var rest] => await VolumeBench.RunAsync(rest),
+    ["folder-moves", .. var rest] => await FolderMoveBench.RunAsync(rest),
     ["shared-folders", .. var rest] => await SharedFolderBench.RunAsync(rest),
     _ => Usage(),
 };
@@ -111,6 +112,7 @@ static int Usage()
           builds [ROUNDS [FILES [0|1]]]  docker build of five kinds, beside Docker with BuildKit off (0) and on (1, needs buildx) (packages: docker.io iproute2)
           volumes [ROW [SIZE]]  first-large, first-small, next-large, next-small: copies of a volume beside rsync over ssh; folder: the deploy of a mounted folder beside it; folder-disk: its space on three nodes; freeze: the freeze and the reads of a copy; drain, standby, standby-memory: PostgreSQL under pgbench; failover: its outage after a power cut, with SIZE as failover.after in seconds; memory-large, memory-small. SIZE is in megabytes, or in files for folder and *-small (packages: openssh-server rsync postgresql-15 time)
           volumes failover-leader [SECONDS]  the same outage if the database's node is the leader
+          folder-moves [ROUNDS [FILES]]  the longest call on a shared folder during a move, with many files and with one
           shared-folders [ROUNDS [MEGABYTES [ARCHIVE…]]]  calls on a shared folder beside sshfs, WordPress beside a local folder, and memory; the archives have wordpress:6 and mariadb:10.11, and are made by default (packages: glusterfs-client sshfs openssh-server python3 curl procps)
           journal [SECONDS [postgres://… | mysql://…]]   entries of 256 bytes through one journal, beside a plain fsync loop; with scripts/slow-sync 5 before it: on a slow disk
         """);

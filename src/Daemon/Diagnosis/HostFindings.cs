@@ -67,6 +67,8 @@ public static class HostFindings
                 "use a newer kernel, or run the daemon without a filter of system calls"),
             Trial.Overlay => ("overlayfs", $"works below {host.DataRoot}", missing,
                 "put the data root on ext4, XFS, Btrfs or ZFS 2.2, not on NFS or another overlay; the kernel needs the module overlay"),
+            Trial.GlusterFs => ("GlusterFS", "serves and mounts a folder", limited,
+                "this node cannot serve a shared folder; it needs FUSE, and on Fedora the package glusterfs-server, which RHEL lacks"),
             Trial.Seccomp => ("seccomp", "the default profile loads", missing, "use a kernel with CONFIG_SECCOMP_FILTER"),
             Trial.AppArmor => ("AppArmor", "containers run under the profile orch-default", limited,
                 "containers run unconfined, and the host's profiles attach to their programs by path"),

@@ -25,6 +25,9 @@ public enum Trial
     /// <summary>The kernel's, or else wireguard-go.</summary>
     WireGuard,
     SocketDiagnostics,
+
+    /// <summary>Only tried where its programs are installed.</summary>
+    GlusterFs,
 }
 
 /// <summary>The facts about a host, read from the kernel or found out by trying.</summary>

@@ -8,6 +8,7 @@ using Orchestrator.Runtime.Cgroups;
 using Orchestrator.Runtime.Launch;
 using Orchestrator.Worker.Engine.Containers.AppArmor;
 using Orchestrator.Worker.Network.Firewalls;
+using Orchestrator.Worker.Volumes.SharedFolders;
 
 namespace Orchestrator.Daemon.Diagnosis;
 
@@ -54,6 +55,8 @@ public static class HostProber
         errors[Trial.Overlay] = Try(() => OverlayTrial.Run(Existing(dataRoot), isDataRoot: Directory.Exists(dataRoot), name));
         if (SecurityModules.IsAppArmorEnabled())
             errors[Trial.AppArmor] = await AppArmorParser.TryAsync(name);
+        if (GlusterFs.IsInstalled)
+            errors[Trial.GlusterFs] = (await new GlusterTrial(TimeProvider.System).FindAsync(CancellationToken.None)).Error;
         using var thread = new NamespaceThread("host check");
         foreach (var (trial, run) in NetworkTrials.All)
             errors[trial] = await thread.RunAsync(() => Try(() => NetworkTrials.InNewNamespace(run)));

@@ -1,4 +1,5 @@
 using Orchestrator.Manager.Disks.State;
+using Orchestrator.Manager.SharedFolders.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Tasks;
@@ -31,7 +32,8 @@ internal static class FullDiskPlan
         var isManual = group.Volumes.Any(volume => FailoverPolicy.MaxAge(volume) is null);
         if (isManual)
             return VolumeDecision.Nothing;
-        if (group.Writers.Wanted.Min(task => FailingSince(state, task, primary)) is not { } failingSince)
+        var writers = group.Writers.Wanted.Concat(group.Volumes.SelectMany(volume => SharedFolderRules.ListWriters(state, volume)));
+        if (writers.Min(task => FailingSince(state, task, primary)) is not { } failingSince)
             return VolumeDecision.Nothing;
         var allowedAt = group.Volumes.Max(volume => volume.Origin.FullDisk?.At + MinInterval) ?? default;
         var due = Decision.Later(Decision.Later(fullSince, failingSince) + Delay, allowedAt);

@@ -147,8 +147,11 @@ public sealed record NodeDescription
     /// <summary>True if other nodes cannot connect to the node's address, as behind NAT; else null. Not in Docker's API.</summary>
     [JsonPropertyName("CallsOut")] public bool? IsBehindNat { get; init; }
 
-    /// <summary>True if the host has the programs for shared folders; else null. Not in Docker's API.</summary>
+    /// <summary>True if the host can mount a shared folder; else null. Not in Docker's API.</summary>
     [JsonPropertyName("GlusterFS")] public bool? HasGlusterFs { get; init; }
+
+    /// <summary>True if the host can mount a shared folder, but cannot serve one; else null. Not in Docker's API.</summary>
+    public bool? LacksGlusterServer { get; init; }
 
     /// <summary>Null: it has none. The API leaves it out, because deployers can read nodes.</summary>
     public Volumes.NodeVolumes? Volumes { get; init; }

@@ -49,7 +49,7 @@ internal sealed record AgentOptions
     public Func<Task<IReadOnlyList<string>>>? VolumeDrivers { get; init; }
 
     /// <summary>Says whether the host has the programs for shared folders now. Null: that does not change.</summary>
-    public Func<bool>? HasGlusterFs { get; init; }
+    public Func<Task<Func<NodeDescription, NodeDescription>>>? TryGlusterFs { get; init; }
 
     /// <summary>The node's owned volumes, and the way to other nodes for their copies. Null: it has none (the simulation).</summary>
     public (VolumeAgent Agent, VolumePeerConnect Connect)? Volumes { get; init; }

@@ -57,8 +57,8 @@ internal sealed class NodeDescriber(AgentOptions options, TimeProvider time, ILo
                     known = NodeFacts.WithGenericResources(known, units);
                 if (options.VolumeDrivers is { } drivers)
                     SetVolumeDrivers(await drivers());
-                if (options.HasGlusterFs?.Invoke() is { } isInstalled && isInstalled != (known.HasGlusterFs == true))
-                    known = known with { HasGlusterFs = isInstalled ? true : null };
+                if (options.TryGlusterFs is { } tryGlusterFs)
+                    known = (await tryGlusterFs())(known);
                 if (options.CsiPlugins is { } plugins)
                     SetCsiPlugins(await plugins());
             }

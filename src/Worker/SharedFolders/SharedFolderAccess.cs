@@ -1,5 +1,7 @@
 using System.Net;
 using Orchestrator.Runtime.Wire;
+using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Security;
 using Orchestrator.Worker.Agent.SharedFolders;
 using Orchestrator.Worker.Disks;
@@ -12,10 +14,14 @@ namespace Orchestrator.Worker.SharedFolders;
 /// <summary>Composes the host's parts of shared folders, and takes the daemon's calls for them.</summary>
 public sealed class SharedFolderAccess
 {
+    private readonly GlusterTrial trial;
+    private readonly AsyncLock trying = new();
+
     internal SharedFolderAccess(WorkerHost worker, WorkerHostOptions options, ContainerServices services, HostNetworks networks)
     {
         var (paths, group) = (new SharePaths(options.ExecRoot), $"{worker.InstanceGroup}/{ShimPaths.SharesGroupName}");
-        Host = new(paths, new(services, paths), new(paths, group), new(paths, options.ShimCommand, group, options.Time))
+        trial = new(options.Time);
+        Host = new(paths, new(services, paths), new(paths, worker.InstanceGroup), new(paths, options.ShimCommand, group, options.Time))
         {
             ListContainers = () => worker.Containers.Snapshots(), AdmitPort = networks.Firewall.UseSharedFolderPort,
             HoldWriters = new FolderWriters(() => worker.Containers, services.Log).ReconcileAsync,
@@ -27,6 +33,17 @@ public sealed class SharedFolderAccess
     /// <summary>Call it before the agent runs.</summary>
     /// <param name="clusterPort">The address at which the daemon listens for other nodes.</param>
     public void UseNode(CredentialHolder credentials, IPEndPoint clusterPort) => Host.Node = new(credentials, clusterPort);
+
+    /// <summary>Returns the change that tells the managers what GlusterFS can do here. It keeps a description that says so.</summary>
+    internal async Task<Func<NodeDescription, NodeDescription>> TryGlusterFsAsync()
+    {
+        using var heldLock = await trying.AcquireAsync(CancellationToken.None);
+        var ability = await trial.FindAsync(CancellationToken.None);
+        bool? canMount = ability.CanMount ? true : null, lacksServer = ability is { CanMount: true, Error: not null } ? true : null;
+        return node => (node.HasGlusterFs, node.LacksGlusterServer) == (canMount, lacksServer)
+            ? node
+            : node with { HasGlusterFs = canMount, LacksGlusterServer = lacksServer };
+    }
 
     /// <summary>Kills the servers, while no agent runs that would start them again.</summary>
     public Task StopServersAsync() => Task.WhenAll(Host.Servers.List().Select(Host.Servers.StopAsync));

@@ -47,6 +47,24 @@ public sealed partial class VolumeStore
 
     internal bool IsAnyFrozen(IEnumerable<string> names) => names.Any(name => Guards.GetValueOrDefault(name)?.IsFrozen == true);
 
+    /// <inheritdoc cref="IVolumeGuard.SharedMount"/>
+    internal string? FindSharedMount(string name) => Guards.GetValueOrDefault(name)?.SharedMount;
+
+    /// <summary>
+    /// Returns the directory for a writer that has mounted the volume. If the server of a shared folder has no working mount, that is the
+    /// data too.
+    /// </summary>
+    internal string OpenForWriter(string name, string data)
+    {
+        if (FindSharedMount(name) is { } mount)
+            return mount;
+        AdmitDirectWriter(name);
+        return data;
+    }
+
+    /// <inheritdoc cref="IVolumeGuard.AdmitDirectWriter"/>
+    internal void AdmitDirectWriter(string name) => Guards.GetValueOrDefault(name)?.AdmitDirectWriter();
+
     /// <summary>The volume after all earlier operations on it; null: there is none, or its folder or data has vanished.</summary>
     internal Task<LocalVolume?> InspectAsync(string name, CancellationToken stop) => DoAsync(name, entry =>
     {
@@ -86,6 +104,13 @@ public sealed partial class VolumeStore
             VolumeException.Guard($"bring the files to volume {name}", () => edit(entry.Folder));
         return Task.FromResult(true);
     }, CancellationToken.None);
+
+    /// <summary>As <see cref="EditAsync"/>, for an edit that cannot go through the mount of a shared folder. Its calls wait.</summary>
+    internal async Task EditUnservedAsync(string name, Action<VolumeFolder> edit)
+    {
+        using var suspension = Guards.GetValueOrDefault(name) is { } owner ? await owner.SuspendSharingAsync() : null;
+        await EditAsync(name, edit);
+    }
 
     /// <summary>Changes the volume's record. Does nothing if there is no such volume.</summary>
     internal Task AmendAsync(string name, Func<StoredVolume, StoredVolume> change) => DoAsync(name, entry =>

@@ -8,6 +8,7 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Volumes.Drivers;
 using Orchestrator.Worker.Volumes.Plan;
+using Orchestrator.Worker.Volumes.SharedFolders;
 
 namespace Orchestrator.Worker.Volumes;
 
@@ -84,6 +85,8 @@ public sealed partial class VolumeStore(VolumeStoreOptions options)
         foreach (var entry in entries.Values.Where(
             e => e.Volume is { IsLocal: true } && e.Mounted.Count == 0 && DeviceMountPlan.FromOptions(e.Volume.Options) is not null))
             recovery.UnmountLeftover(entry.Folder.Data);
+        foreach (var entry in entries.Where(e => !e.Value.Mounted.Contains(SharePaths.ServerId(e.Key))).Select(e => e.Value))
+            BrickGuard.Lift(entry.Folder.Data);
         foreach (var entry in entries.Values.Where(e => e.Volume is { IsLocal: false }))
         {
             PluginDriver.Recover(entry);
@@ -180,7 +183,8 @@ public sealed partial class VolumeStore(VolumeStoreOptions options)
     internal Task FillAsync(string name, Func<string, bool> fill) => DoAsync(name, async entry =>
     {
         // A volume with a device, or of a plugin, is filled when it is mounted (MountAsync).
-        if (entry.Volume is { IsDirectory: true } && !IsWithheld(name) && entry.Folder.IsEmpty)
+        var isServed = entry.Mounted.Contains(SharePaths.ServerId(name));
+        if (entry.Volume is { IsDirectory: true } && !IsWithheld(name) && !isServed && entry.Folder.IsEmpty)
             VolumeException.Guard($"fill volume {name}", () => entry.Folder.Fill(fill));
         return await Task.FromResult(true);
     }, CancellationToken.None);

@@ -1,13 +1,13 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Orchestrator.Tests.Acceptance.Apps;
+using static Orchestrator.Tests.Acceptance.SharedFolders.FolderScene;
 
 namespace Orchestrator.Tests.Acceptance.SharedFolders;
 
 /// <summary>A folder with <c>data: shared</c> on three hosts, with the real GlusterFS.</summary>
 public sealed class SharedFolderTests
 {
-    private const string Mount = "/run/orch/shares/mounts/app_uploads";
     private const string Running = "service ps app_web --filter desired-state=running";
 
     private const string Firewall = """
@@ -61,6 +61,8 @@ public sealed class SharedFolderTests
         await using var lab = await LabCluster.UpAsync(3);
         using var app = await DeploySharedAsync(lab, "{data: shared}");
         var (tasks, first) = (await app.Orch.RunAsync($"{Running} -q"), await PrimaryAsync(lab));
+        var holder = lab.Hosts.First(host => host != first);
+        await lab.Inside(holder).RunAsync($"sh -c 'exec 9>{Mount}/lock; flock 9; setsid sleep 1d >/dev/null 2>&1 &'");
 
         var reports = await UploadDuringAsync(lab, app, async () =>
         {
@@ -74,6 +76,7 @@ public sealed class SharedFolderTests
         var stored = reports.Sum(report => (int)report["stored"]!);
         Assert.Equal($"{stored} {stored}", await app.ExecAsync("web.1", "echo $(wc -l </uploads/log) $(ls /uploads/*.upload | wc -l)"));
         Assert.Equal(tasks, await app.Orch.RunAsync($"{Running} -q"));
+        Assert.Equal("1", await lab.Inside(first).RunAsync($"sh -c 'flock -w 2 {Mount}/lock true; echo $?'"));
     }
 
     [Fact]
@@ -180,9 +183,9 @@ public sealed class SharedFolderTests
         var stranger = await lab.Inside("switch").TryAsync($"curl -sSk --noproxy * --max-time 5 https://{lab.Address(primary)}:2382/");
         Assert.Matches(@"\((16|18|35|52|55|56)\)", stranger.Error);
 
-        foreach (var program in new[] { "^/usr/sbin/glusterfsd ", " share-relay --socket", "^/usr/sbin/glusterfs " })
+        foreach (var program in new[] { "^[/a-z]*glusterfsd ", " share-relay --socket", "^[/a-z]*glusterfs " })
         {
-            await lab.Inside(primary).RunAsync($"kill -9 {await lab.Inside(primary).RunAsync($"pgrep -f '{program}'")}");
+            await SignalAsync(lab, primary, "KILL", program);
             foreach (var slot in Enumerable.Range(1, 3))
                 await app.EventuallyAsync($"web.{slot}", "echo more >>/uploads/lines; cat /uploads/photo", "cat");
         }
@@ -240,8 +243,6 @@ public sealed class SharedFolderTests
         var lines = await app.Orch.EventuallyAsync("exec app_web.1 grep -c . /uploads/log");
         await app.EventuallyAsync("web.1", $"sed 1,{lines}d /uploads/log | cut -d- -f1 | sort -u | xargs", "host1 host2 host3");
     }
-
-    private static Task<string> PrimaryAsync(LabCluster lab) => lab.Orch().RunAsync("volume ls --owned --format {{.Node}}");
 
     private static string Compose(int replicas, string settings) => $$"""
         services:

@@ -10,7 +10,7 @@ using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Cli.Commands.Moves;
 
-/// <summary><c>orch volume move</c>: asks the leader for a move, and follows it until the target has the data in place.</summary>
+/// <summary><c>orch volume move</c>: asks the leader for a move, and follows it until the target has the data in place, or serves it.</summary>
 internal static class VolumeMoveCommand
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
@@ -60,6 +60,10 @@ internal static class VolumeMoveCommand
         return 0;
     }
 
+    private static string DescribeUnserved(VolumeOverview begun, VolumeOverview seen, string error) =>
+        $"volume {seen.Volume.Name} is on {VolumeText.Node(seen)} now, but {error}. To move it back: "
+        + $"orch volume move {ShellQuoting.Quote(seen.Volume.Name)} {ShellQuoting.Quote(begun.NameOf(begun.Volume.Primary))}";
+
     private static async Task<int> FollowAsync(Invocation call, VolumeOverview begun, NodeId target, CancellationToken stop)
     {
         var (name, seen) = (begun.Volume.Name, begun);
@@ -69,6 +73,8 @@ internal static class VolumeMoveCommand
         {
             while ((seen.Volume.Move?.Target ?? seen.Volume.Primary) == target && VolumeText.Progress(seen) is { } step)
             {
+                if (seen.Volume is { Move: null, Status.ServerError: { } error })
+                    throw new CommandException(DescribeUnserved(begun, seen, error));
                 await lines.ShowAsync([new(name, VerdictState.Progressing, step)]);
                 if (VolumeText.Warnings([seen]).Where(warned.Add).ToList() is { Count: > 0 } warnings)
                 {

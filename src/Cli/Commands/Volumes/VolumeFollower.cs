@@ -24,16 +24,19 @@ internal static class VolumeFollower
         Invocation call, VolumeOverview begun, string work, string done, CancellationToken stop)
     {
         var (name, epoch) = (begun.Volume.Name, RequestedEpoch(begun.Volume));
-        if (await UntilAsync(
-            call, begun, seen => seen.Reset is null && (seen.Epoch != epoch || seen.IsActive || seen.Status.Error is not null), work,
-            stop) is not { } ended)
+        if (await UntilAsync(call, begun, seen => seen.Reset is null && (seen.Epoch != epoch || HasResult(seen)), work, stop) is not { } ended)
             return null;
         if (ended.Volume.Epoch < epoch || (ended.Volume.Epoch > epoch && ended.Volume.Origin.Kind != VolumeOriginKind.Move))
             throw new CommandException($"the {work} of volume {name} was replaced by another change: see \"orch volume inspect\"");
         if (ended.Volume.Epoch == epoch && !ended.Volume.IsActive)
             throw new CommandException($"volume {name} is not {done} yet, and its node keeps retrying: {ended.Volume.Status.Error}");
+        if (ended.Volume.Status.ServerError is { } unserved)
+            throw new CommandException($"volume {name} is {done}, but {unserved}");
         await call.Shell.Out.WriteLineAsync($"Volume {name} is {done}.");
         return ended;
+
+        static bool HasResult(OwnedVolume seen) =>
+            seen is { IsActive: true, Status.IsServerStarting: false } || (seen.Status.Error ?? seen.Status.ServerError) is not null;
     }
 
     /// <summary>Returns the volume as it is at the end; null if the user has stopped the wait.</summary>

@@ -66,6 +66,7 @@ internal static class VolumeText
         var step = volume.Move is { } move ? MoveStep(move, MoveProgressOf(volume), overview.NameOf(move.Target))
             : volume.Restore is { IsDownloading: true, Node: { } node } ? $"downloading a snapshot on {overview.NameOf(node)}"
             : volume.Reset is not null ? "waiting for its tasks to stop"
+            : volume is { IsActive: true, Status.IsServerStarting: true } ? $"starting its server on {overview.NameOf(volume.Primary)}"
             : volume.IsActive ? null
             : $"{(volume.Origin.Kind == VolumeOriginKind.Restore ? "restoring" : "preparing")} on {overview.NameOf(volume.Primary)}";
         if (Download(volume) is { } download)
@@ -83,7 +84,7 @@ internal static class VolumeText
     };
 
     /// <summary>The reason why that step does not succeed. The node goes on trying.</summary>
-    internal static string? Error(OwnedVolume volume) => MoveProgressOf(volume)?.Error ?? volume.Status.Error;
+    internal static string? Error(OwnedVolume volume) => MoveProgressOf(volume)?.Error ?? volume.Status.Error ?? volume.Status.ServerError;
 
     /// <summary>One warning for each problem, and one for all beyond the first twenty.</summary>
     internal static IReadOnlyList<string> Warnings(IEnumerable<VolumeOverview> volumes)

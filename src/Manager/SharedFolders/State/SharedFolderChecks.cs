@@ -31,8 +31,8 @@ internal sealed class SharedFolderChecks(
                 yield return $"volume {name} is a shared folder for {with}, but not for {without}: {Advice}";
             }
 
-            if (mount.IsSharedFolder && !state.Nodes.Values.Any(SharedFolderRules.HasProgram))
-                yield return $"the shared folder {name} needs GlusterFS, which no node has: {SharedFolderMounts.InstallAdvice}";
+            if (mount.IsSharedFolder && !state.Nodes.Values.Any(SharedFolderRules.HasServer))
+                yield return $"the shared folder {name} needs the server of GlusterFS, which no node has: {SharedFolderMounts.InstallAdvice}";
         }
     }
 

@@ -25,12 +25,13 @@ internal static class SharedFolderProblems
             yield break;
         if (volume.Status.DatabaseFile is { } file)
             yield return ProblemTypes.SharedFolderHasDatabase.On(VolumeReasons.Subject(volume), ("file", file));
-        var lacking = state.Nodes.Values.Where(node => node.TakesTasks && !SharedFolderRules.HasProgram(node))
-            .Select(node => VolumeReasons.Hostname(state, node.Id)).Order(StringComparer.Ordinal).ToList();
-        if (lacking.Count > 0)
+        var lacking = state.Nodes.Values.Where(node => node.TakesTasks && !SharedFolderRules.HasServer(node))
+            .ToLookup(SharedFolderRules.HasProgram, node => VolumeReasons.Hostname(state, node.Id));
+        var haveClient = !lacking.Contains(false);
+        if (lacking[haveClient].Order(StringComparer.Ordinal).ToList() is [var first, .. var others])
         {
             yield return ProblemTypes.SharedFolderLacksProgram.On(
-                VolumeReasons.Subject(volume), ("node", lacking[0]), ("more", lacking.Count > 1));
+                VolumeReasons.Subject(volume), ("node", first), ("more", others.Count > 0), ("client", haveClient));
         }
     }
 

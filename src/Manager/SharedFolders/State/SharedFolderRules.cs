@@ -1,6 +1,7 @@
 using Orchestrator.Manager.ProjectFiles.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Nodes;
+using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
@@ -20,6 +21,11 @@ internal static class SharedFolderRules
     internal static IEnumerable<ServiceTask> ListTasks(ClusterState state, string volume, IEnumerable<ServiceId> services) =>
         services.SelectMany(state.Tasks.OfService).Where(task => SharedFolderMounts.FindMount(task.Spec, volume) is not null);
 
+    /// <summary>The live tasks that may write the volume as a shared folder, on any node.</summary>
+    internal static IEnumerable<ServiceTask> ListWriters(ClusterState state, OwnedVolume volume) =>
+        ListTasks(state, volume.Name, volume.Share?.Services ?? [])
+            .Where(task => task.IsLive && SharedFolderMounts.Mounts(task.Spec).Any(mount => mount.Source == volume.Name && !mount.ReadOnly));
+
     /// <summary>The records of the task's shared folders, as far as they exist.</summary>
     internal static IEnumerable<OwnedVolume> MountedBy(ClusterState state, ServiceTask task) => SharedFolderMounts.AreMountedBy(task.Spec)
         ? SharedFolderMounts.Names(task.Spec).Select(state.Volumes.GetValueOrDefault).OfType<OwnedVolume>()
@@ -29,10 +35,12 @@ internal static class SharedFolderRules
     internal static bool MayServe(ClusterState state, string volume, Node node)
     {
         var templates = ListServices(state, volume).Select(service => service.Spec.TaskTemplate).ToList();
-        return HasProgram(node) && (templates.Count == 0 || templates.Exists(template => NodeFit.Allows(node, template)));
+        return HasServer(node) && (templates.Count == 0 || templates.Exists(template => NodeFit.Allows(node, template)));
     }
 
     internal static bool HasProgram(Node node) => node.Description is { HasGlusterFs: true };
+
+    internal static bool HasServer(Node node) => node.Description is { HasGlusterFs: true, LacksGlusterServer: null };
 
     /// <summary>Whether the primary has the data in place, with the files of the task's version.</summary>
     internal static bool IsReadyFor(ClusterState state, ServiceTask task, string name) =>

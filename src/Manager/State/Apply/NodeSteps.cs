@@ -88,6 +88,7 @@ internal static class NodeSteps
                 HeapLimitBytes = draft.Has(ApplyChanges.HeapLimits) ? command.Description.HeapLimitBytes : null,
                 Boot = draft.Has(ApplyChanges.NodeBoots) ? command.Description.Boot : null,
                 HasGlusterFs = draft.Has(ApplyChanges.SharedFolders) ? command.Description.HasGlusterFs : null,
+                LacksGlusterServer = draft.Has(ClusterCapabilities.FolderServers) ? command.Description.LacksGlusterServer : null,
                 NeedsVrrp2 = draft.Has(ClusterCapabilities.VrrpNeeds) ? command.Description.NeedsVrrp2 : null,
                 CsiInfo = draft.Has(ApplyChanges.ClusterVolumes) ? command.Description.CsiInfo : [],
                 UsedRanges = draft.Has(ApplyChanges.ComposeNetworks)

@@ -33,7 +33,8 @@ internal sealed class VolumeReportWriter(Cluster cluster, Func<RpcException> not
     private static VolumeReport KeepStorable(ClusterState state, VolumeReport report) =>
         ApplyRules.IsInForce(state, ClusterCapabilities.VolumeObservations) ? report : report with
         {
-            Download = null, LateWrites = null, Status = report.Status is { } status ? status with { OvergrownAt = null } : null,
+            Download = null, LateWrites = null,
+            Status = report.Status is { } status ? status with { OvergrownAt = null, IsServerStarting = false, ServerError = null } : null,
         };
 
     internal Task RunAsync(CancellationToken stop) => writer.RunAsync(stop);

@@ -53,7 +53,7 @@ internal static class VolumeReports
         Status = report.Status is not { } status ? null : status with
         {
             Error = Cut(status.Error), Damage = Cut(status.Damage), Fingerprint = Cut(status.Fingerprint),
-            Files = Cut(status.Files), DatabaseFile = Cut(status.DatabaseFile),
+            Files = Cut(status.Files), DatabaseFile = Cut(status.DatabaseFile), ServerError = Cut(status.ServerError),
             Move = status.Move is { } move ? move with { Error = Cut(move.Error) } : null,
             Backup = Cut(status.Backup), Verification = Cut(status.Verification),
             Standbys =

@@ -171,8 +171,8 @@ internal static class VolumeRequestSteps
         var name = VolumeReasons.Hostname(draft.State, id);
         if (draft.Nodes.TryGetValue(id, out var node) && group?.FindPathElsewhere(node) is { } path)
             return VolumeReasons.ExplainStay(draft.State, path);
-        if (node is not null && group is { HasSharedFolder: true } && !SharedFolderRules.HasProgram(node))
-            return $"node {name} lacks GlusterFS: {SharedFolderMounts.InstallAdvice}";
+        if (node is not null && group is { HasSharedFolder: true } && !SharedFolderRules.HasServer(node))
+            return $"node {name} lacks {(SharedFolderRules.HasProgram(node) ? "the server of " : "")}GlusterFS: {SharedFolderMounts.InstallAdvice}";
         return node is null ? $"node {name} is not in the cluster"
             : !ApplyChanges.VolumeRoles.IsKnownTo(node) ? $"node {name} runs a release before 0.11.0: upgrade it first"
             : !NodeFit.TakesVolumes(node) ? $"node {name} is not ready and active"

@@ -79,6 +79,12 @@ public static class ClusterCapabilities
         StoredProperties = ["Description.NeedsVrrp2"],
     });
 
+    /// <summary>A node that cannot serve a shared folder, and a server that does not run yet.</summary>
+    public static ClusterCapability FolderServers { get; } = Add(new("shared folders' servers", Release16, CapabilityScope.Managers)
+    {
+        StoredProperties = ["Description.LacksGlusterServer", "Status.IsServerStarting", "Status.ServerError"],
+    });
+
     private static ClusterCapability Add(ClusterCapability capability)
     {
         Entries.Add(capability);

@@ -249,9 +249,10 @@ public static partial class ProblemTypes
         "");
 
     public static ProblemType SharedFolderLacksProgram { get; } = Volume(
-        "cannot be mounted on every node",
-        "node {node}[more? and others lack][more! lacks] GlusterFS, so no task with the shared folder {name} runs there",
-        SharedFolderMounts.InstallAdvice,
+        "cannot use every node",
+        "node {node}[more? and others lack][more! lacks][client? the server of] GlusterFS, so[client! no task with] the shared folder "
+        + "{name}[client? cannot move][client! runs] there",
+        SharedFolderMounts.InstallAdvice + ". If it is installed, \"orch system check\" on that node shows what it lacks",
         "");
 
     private static ProblemType Volume(string effect, string message, string advice, string remedies, [CallerMemberName] string code = "") =>

@@ -36,6 +36,12 @@ public sealed record VolumeStatus
     /// <summary>The server of a shared folder has stopped for the record's <see cref="OwnedVolume.Reset"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsServerStopped { get; init; }
 
+    /// <summary>The data of a shared folder is in place, and its primary does not serve it yet.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsServerStarting { get; init; }
+
+    /// <summary>The reason why that has failed so far. The primary goes on trying.</summary>
+    public string? ServerError { get; init; }
+
     /// <summary>The <see cref="LeaseWaiver.EndedAt"/> of the record, once the containers depend on a lease again.</summary>
     public DateTimeOffset? LeasedAfter { get; init; }
 

@@ -4,7 +4,6 @@ using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Shared.Volumes;
 using Orchestrator.Worker.Agent.Volumes;
 using Orchestrator.Worker.Engine.ProjectFiles;
-using Orchestrator.Worker.Volumes.SharedFolders;
 
 namespace Orchestrator.Worker.Agent.ProjectFiles;
 
@@ -56,8 +55,6 @@ internal sealed class FilesJob(ActiveVolume volume)
     {
         order = order with { IsForFilledVolume = Record.Origin.FilledFrom is not null, IsForSharedFolder = Record.Share is not null };
         var status = await folder.ApplyAsync(order, stop);
-        if (order.IsForSharedFolder && status.Image != (volume.Observed.Files ?? Record.Status.Files)?.Image)
-            await Task.Delay(GlusterFs.CacheTime, services.Time, stop); // the files have changed without their server
         if ((volume.Observed.Files ?? Record.Status.Files) is { } earlier)
         {
             var left = earlier.Image == status.Image

@@ -6,6 +6,7 @@ using Orchestrator.Worker.Agent.Volumes;
 using Orchestrator.Worker.Volumes;
 using Orchestrator.Worker.Volumes.Owned;
 using Orchestrator.Worker.Volumes.Replication;
+using Orchestrator.Worker.Volumes.SharedFolders;
 
 namespace Orchestrator.Worker.Agent.Replication;
 
@@ -142,11 +143,24 @@ internal sealed class CopyReceiver(VolumeContext volume)
     private async Task AcceptAsync(NodeId caller, VolumePeerRequest request, Stream stream, Func<Task>? commit, CancellationToken stop)
     {
         var stops = Stops.Count;
+        volume.Folder.ReceivedCopy.Folder.Prepare = PrepareIndex;
         await VolumePeers.WriteAsync(stream, new VolumePeerReply(null), stop);
         await services.Engine.ReceiveAsync(
             volume.Folder.ReceivedCopy, stream, copy => ReceivePlan.Admits(volume.Newest, caller, request, copy), commit, stop);
         volume.State.Update(state => state with { HasGroupSnapshot = true });
         Stops.Clear(request, stops);
+    }
+
+    /// <summary>The index of a shared folder would keep deleted files, so a standby has none unless it is a move's target.</summary>
+    private bool PrepareIndex(SpaceGuard space, CancellationToken stop)
+    {
+        var index = new GfidIndex(volume.Folder.ReceivedCopy.Folder.Data);
+        var isWanted = volume.Newest is { IsTarget: true, Record.Share: not null };
+        if (isWanted)
+            index.BuildAhead(space, stop);
+        else if (index.Exists)
+            index.Delete();
+        return isWanted;
     }
 
     /// <summary>False: the copy has to wait. A received copy that the primary does not confirm is kept, and a full copy follows.</summary>

@@ -1,4 +1,5 @@
 using System.Net;
+using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Shared.SharedFolders;
 using Orchestrator.Worker.Agent.Volumes;
 using Orchestrator.Worker.Volumes.SharedFolders;
@@ -22,15 +23,21 @@ internal static class RelayPlan
            select new ServedFolder(role.Record.Id, paths.ServerSocket(role.Record.Name))
            {
                Clients = [role.Node, .. role.Record.Share!.Clients],
+               FollowsLoss = role.Record.Origin.Kind is not (VolumeOriginKind.Existing or VolumeOriginKind.Move or VolumeOriginKind.Restore),
            },
     ];
 
     /// <param name="listen">The address of this node's relay.</param>
-    internal static List<MountedFolder> ListMounted(IEnumerable<VolumeRole> roles, IPEndPoint listen, SharePaths paths) =>
+    /// <param name="instanceGroup">See <see cref="MountedFolder.InstanceGroup"/>.</param>
+    internal static List<MountedFolder> ListMounted(
+        IEnumerable<VolumeRole> roles, IPEndPoint listen, SharePaths paths, string instanceGroup) =>
     [
         .. from role in roles.Where(Mounts)
            let address = role.IsPrimary ? ToSelf(listen) : FindPrimary(role)
-           select new MountedFolder(role.Record.Id, paths.ClientSocket(role.Record.Name), role.Record.Primary, address?.ToString()),
+           select new MountedFolder(role.Record.Id, paths.ClientSocket(role.Record.Name), role.Record.Primary, address?.ToString())
+           {
+               Volume = role.Record.Name, MountPoint = paths.MountPoint(role.Record.Name), InstanceGroup = instanceGroup,
+           },
     ];
 
     private static IPEndPoint ToSelf(IPEndPoint listen) =>

@@ -1,7 +1,11 @@
+using Orchestrator.Linux;
 using Orchestrator.Runtime;
+using Orchestrator.Runtime.Disks;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Worker.Agent.Volumes;
+using Orchestrator.Worker.Engine.Containers;
+using Orchestrator.Worker.Engine.SharedFolders;
 using Orchestrator.Worker.Volumes;
 using Orchestrator.Worker.Volumes.SharedFolders;
 
@@ -15,13 +19,12 @@ internal sealed class ServerJob(ActiveVolume volume, SharedFolderAgent agent)
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1), AdmissionInterval = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>For the files that <c>volume cp</c> or a plain container has deleted. A deploy's are freed at once.</summary>
-    private static readonly TimeSpan PruneInterval = TimeSpan.FromHours(1);
-
     private static readonly Backoff Retry = new() { First = TimeSpan.FromMilliseconds(100), Max = TimeSpan.FromSeconds(10) };
 
     private readonly VolumeServices services = volume.Context.Services;
     private readonly string name = volume.Context.Name;
+    private readonly FolderServers servers = agent.Host.Servers;
+    private readonly ServerWatch watch = new(volume, agent);
 
     private string ConditionSubject => $"{name} (server)";
 
@@ -38,63 +41,99 @@ internal sealed class ServerJob(ActiveVolume volume, SharedFolderAgent agent)
         var (record, index) = (volume.Role.Record, new GfidIndex(volume.DataFolder));
         if (record is { Share: not null, Reset: null })
         {
-            await ServeAsync(index, stop);
+            await ServeAsync(stop);
             return;
         }
 
         if (record.Share is null && !index.Exists)
             return;
+        if (record.Share is null)
+            await agent.KillUsersOfMountAsync(name, $"volume {name} is no longer a shared folder", stop);
         await agent.StopServerAsync(name);
         volume.Report(status => status with { IsServerStopped = record.Share is not null });
         if (record.Share is null)
             await index.RemoveAsync(stop);
     }
 
-    private async Task ServeAsync(GfidIndex index, CancellationToken stop)
+    private async Task ServeAsync(CancellationToken stop)
     {
         volume.Report(status => status with { IsServerStopped = false });
-        var (prunedAt, prunedFiles) = (services.Time.GetTimestamp(), volume.Observed.Files?.Image);
         try
         {
-            for (var failures = 0; ; await Task.Delay(failures == 0 ? CheckInterval : Retry.Delay(failures, 0), services.Time, stop))
+            for (var failures = 0; ;)
             {
                 var error = await EnsureRunningAsync(stop);
                 services.Conditions.Set(ConditionTypes.SharedFolderFailing, ConditionSubject, error);
+                ReportStart(error);
                 failures = error is null ? 0 : failures + 1;
-                var isDue = volume.Observed.Files?.Image != prunedFiles || services.Time.GetElapsedTime(prunedAt) > PruneInterval;
-                if (error is not null || !isDue)
-                    continue;
-                (prunedAt, prunedFiles) = (services.Time.GetTimestamp(), volume.Observed.Files?.Image);
-                await index.PruneAsync(stop);
+                await (failures == 0
+                    ? services.Admissions.UntilAsync(HasNews, CheckInterval, services.Time, stop)
+                    : Task.Delay(Retry.Delay(failures, 0), services.Time, stop));
             }
         }
         finally
         {
             services.Conditions.Set(ConditionTypes.SharedFolderFailing, ConditionSubject, null);
         }
+
+        bool HasNews() => !servers.Has(name) || (volume.Observed.IsServerStarting && agent.IsServed(name));
     }
 
-    /// <summary>Returns the reason if the server has ended by itself, or cannot be started.</summary>
+    private void ReportStart(string? error)
+    {
+        var observed = volume.Observed;
+        var isStarting = observed.IsServerStarting && !agent.IsServed(name);
+        var reason = isStarting ? error ?? agent.FindLastingFault(name) : null;
+        if ((isStarting, reason) != (observed.IsServerStarting, observed.ServerError))
+            volume.Report(status => status with { IsServerStarting = isStarting, ServerError = reason });
+    }
+
+    /// <summary>Returns the reason if the server has ended by itself or has hung, or cannot be started.</summary>
     private async Task<string?> EnsureRunningAsync(CancellationToken stop)
     {
         try
         {
-            var servers = agent.Host.Servers;
-            if (await servers.RunsAsync(name, stop))
+            var running = await servers.FindAsync(name, stop);
+            if (running is not null && !watch.IsHung(running))
+            {
+                await KeepIndexRightAsync(stop);
                 return null;
-            var ended = servers.List().Contains(name) ? await servers.ReadLastErrorAsync(name, stop) : null;
+            }
+
+            var ended = running is not null ? "it did not reply to a call"
+                : servers.Has(name) ? await servers.ReadLastErrorAsync(name, stop)
+                : null;
+            if (ended is not null)
+                services.Log.VolumeJobFailed(name, "its server", ended);
 
             // The rules of a task's start: the data may be older than a standby's copy, or another node may have taken over.
             while (volume.IsComparing || (volume.Role.NeedsLease && !volume.HoldsLease))
                 await Task.Delay(AdmissionInterval, services.Time, stop);
             await FillFromHostAsync();
             await agent.StartServerAsync(name, stop);
+            await KeepIndexRightAsync(stop);
             return ended is null ? null : $"the server of the shared folder {name} has ended, and was started again: {ended}";
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or VolumeException or RuntimeException)
         {
             return $"the server of the shared folder {name} cannot start: {failure.Message}";
         }
+    }
+
+    /// <summary>Keeps other writers from the data. When the last of them has gone, the next server's start repairs the index.</summary>
+    private async Task KeepIndexRightAsync(CancellationToken stop)
+    {
+        var writers = (await volume.Context.Containers.ListWritersAsync(stop)).Where(id => id != SharePaths.ServerId(name))
+            .Select(services.Containers.TryFind).ToList();
+        var running = writers.OfType<ContainerSnapshot>().Where(writer => writer is { IsRunning: true, State.Pid: > 0 }).ToList();
+        if (running.Exists(writer => !agent.UsesMount(writer, name)))
+            servers.AdmitDirectWriter(name);
+        else if (running.Count < writers.Count)
+            return; // a container that starts, or a copy of files
+        else if (!servers.HasStaleIndex(name))
+            servers.ExcludeDirectWriters(name);
+        else if (DiskFloor.Fits(FileSystemUsage.Read(volume.DataFolder)))
+            await agent.StopServerAsync(name);
     }
 
     private Task FillFromHostAsync() =>

@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Worker.Agent.Volumes;
+using Orchestrator.Worker.Engine.Containers;
 using Orchestrator.Worker.Volumes.SharedFolders;
 using Orchestrator.Worker.Volumes.SharedFolders.Relay;
 
@@ -28,6 +29,8 @@ internal sealed class SharedFolderAgent(SharingHost host, VolumeServices service
 
     private volatile ImmutableDictionary<string, MountFault?> mounts = ImmutableDictionary<string, MountFault?>.Empty;
 
+    private volatile IReadOnlyList<MountStatus> links = [];
+
     internal SharingHost Host => host;
 
     /// <summary>Call it when the roles have changed.</summary>
@@ -38,17 +41,65 @@ internal sealed class SharedFolderAgent(SharingHost host, VolumeServices service
         ? fault?.Text
         : $"the shared folder {volume} is not mounted on this node yet";
 
+    /// <summary>Whether this node has the folder's server, and its own mount is connected.</summary>
+    internal bool IsServed(string volume) => mounts.TryGetValue(volume, out var fault) && fault is null && host.Servers.Has(volume);
+
+    internal string? FindLastingFault(string volume) => mounts.GetValueOrDefault(volume) is { IsLasting: true } fault ? fault.Text : null;
+
+    /// <inheritdoc cref="MountStatus.StalledSeconds"/>
+    internal int StalledSeconds(string id) => links.FirstOrDefault(link => link.Id == id)?.StalledSeconds ?? 0;
+
+    /// <summary>Whether the running container reaches the folder through the node's mount.</summary>
+    internal bool UsesMount(ContainerSnapshot found, string volume) =>
+        found.Container.Volumes.Where(mount => mount.Name == volume).ToList() is [_, ..] uses
+        && (uses.Exists(mount => mount.IsSharedFolder) || host.Mounts.IsBoundBy(volume, found.State.Pid));
+
+    /// <summary>Kills a server that still runs.</summary>
     internal async Task StartServerAsync(string volume, CancellationToken stop)
     {
-        using (await LockOf(volume).AcquireAsync(stop))
+        using var heldLock = await LockOf(volume).AcquireAsync(stop);
+        mounts = mounts.SetItem(volume, Fault(volume, $"the server of the shared folder {volume} is starting"));
+        try
+        {
             await host.Servers.StartAsync(volume, stop);
-        Wake();
+        }
+        finally
+        {
+            Wake();
+        }
+    }
+
+    /// <summary>Stops the server. No other one starts until the result is disposed.</summary>
+    internal async Task<IDisposable> SuspendAsync(string volume)
+    {
+        var heldLock = await LockOf(volume).AcquireAsync(CancellationToken.None);
+        try
+        {
+            await DrainAndStopAsync(volume);
+            return heldLock;
+        }
+        catch
+        {
+            heldLock.Dispose();
+            throw;
+        }
+    }
+
+    internal async Task StopServerAsync(string volume) => (await SuspendAsync(volume)).Dispose();
+
+    /// <summary>They would get errors for good. Their tasks start again.</summary>
+    internal async Task KillUsersOfMountAsync(string volume, string reason, CancellationToken stop)
+    {
+        foreach (var container in ListContainers(volume).ToList())
+        {
+            services.Log.KillingContainerOfMount(container, reason);
+            await services.Containers.KillAsync(container, stop);
+        }
     }
 
     /// <summary>The clients get the replies to their open calls first, and then let new calls wait for the next server.</summary>
-    internal async Task StopServerAsync(string volume)
+    private async Task DrainAndStopAsync(string volume)
     {
-        using var heldLock = await LockOf(volume).AcquireAsync(CancellationToken.None);
         stopping[volume] = true;
         try
         {
@@ -59,6 +110,7 @@ internal sealed class SharedFolderAgent(SharingHost host, VolumeServices service
         finally
         {
             stopping.TryRemove(volume, out _);
+            services.Admissions.NotifyAll();
         }
     }
 
@@ -99,9 +151,8 @@ internal sealed class SharedFolderAgent(SharingHost host, VolumeServices service
 
     private AsyncLock LockOf(string volume) => serverLocks.GetOrAdd(volume, _ => new());
 
-    private IEnumerable<string> ListContainers(string volume) => host.ListContainers()
-        .Where(found => found.IsRunning && found.Container.Volumes.Any(mount => mount.IsSharedFolder && mount.Name == volume))
-        .Select(found => found.Id);
+    private IEnumerable<string> ListContainers(string volume) =>
+        host.ListContainers().Where(found => found.IsRunning && UsesMount(found, volume)).Select(found => found.Id);
 
     private async Task<RelayStatus> ConfigureRelayAsync(CancellationToken stop)
     {
@@ -118,11 +169,16 @@ internal sealed class SharedFolderAgent(SharingHost host, VolumeServices service
         var serving = host.Servers.List().Except(stopping.Keys, StringComparer.Ordinal).ToHashSet(StringComparer.Ordinal);
         var config = new RelayConfig(own.SecretPem(), own.RootsPem, listen.ToString())
         {
-            Served = RelayPlan.ListServed(roles, serving, host.Paths), Mounted = RelayPlan.ListMounted(roles, listen, host.Paths),
+            Served = RelayPlan.ListServed(roles, serving, host.Paths),
+            Mounted = RelayPlan.ListMounted(roles, listen, host.Paths, host.Mounts.InstanceGroup),
         };
         try
         {
-            return await host.Relay.ConfigureAsync(config, stop);
+            var status = await host.Relay.ConfigureAsync(config, stop);
+            links = status.Mounts;
+            foreach (var container in links.SelectMany(link => link.EndedHolders))
+                services.Log.KillingContainerOfMount(container, "it has lost a lock in a shared folder, which another program can get now");
+            return status;
         }
         catch (IOException failure)
         {
@@ -141,7 +197,7 @@ internal sealed class SharedFolderAgent(SharingHost host, VolumeServices service
         {
             var state = host.Mounts.Observe(name);
             if (state == MountState.Broken)
-                return await RemoveBrokenAsync(name, stop);
+                return await RemoveBrokenAsync(name, link, stop);
             if (state == MountState.Absent)
                 host.Mounts.Mount(name);
             if (state == MountState.Mounted && link.IsConnected)
@@ -154,17 +210,12 @@ internal sealed class SharedFolderAgent(SharingHost host, VolumeServices service
         }
     }
 
-    /// <summary>The containers would get errors for good, so their tasks have to start again.</summary>
-    private async Task<string> RemoveBrokenAsync(string volume, CancellationToken stop)
+    private async Task<string> RemoveBrokenAsync(string volume, MountStatus link, CancellationToken stop)
     {
-        var reason = $"the client of the shared folder {volume} has ended: {host.Mounts.LastError(volume)}";
+        var cause = link.HasClientHung ? "it did not reply to a call, and was killed" : host.Mounts.LastError(volume);
+        var reason = $"the client of the shared folder {volume} has ended: {cause}";
         mounts = mounts.SetItem(volume, Fault(volume, reason));
-        foreach (var container in ListContainers(volume).ToList())
-        {
-            services.Log.KillingContainerOfMount(container, reason);
-            await services.Containers.KillAsync(container, stop);
-        }
-
+        await KillUsersOfMountAsync(volume, reason, stop);
         host.Mounts.Unmount(volume);
         return reason;
     }

@@ -28,7 +28,7 @@ internal sealed class ActiveVolume(
     private readonly Lock guard = new();
     private readonly VolumeRole first = volume.Stored!;
     private readonly CopyTracking tracking = new(volume);
-    private volatile VolumeStatus observed = new();
+    private volatile VolumeStatus observed = new() { IsServerStarting = local.IsDirectory && volume.Services.Shares is not null };
     private volatile bool isSealed;
     private volatile bool isComparing = volume.RecoveredEpoch == local.Owner!.Epoch;
 

@@ -24,7 +24,12 @@ internal sealed class VolumeContainers(VolumeContext volume)
     internal Task KillAllAsync(CancellationToken stop) => KillAsync(ListAsync, stop);
 
     /// <inheritdoc cref="KillAllAsync"/>
-    internal Task KillWritersAsync(CancellationToken stop) => KillAsync(ListWritersAsync, stop);
+    internal async Task KillWritersAsync(CancellationToken stop)
+    {
+        // A copy of files can end only while the server of a shared folder runs.
+        await KillAsync(async ends => [.. (await ListWritersAsync(ends)).Where(id => id != SharePaths.ServerId(volume.Name))], stop);
+        await KillAsync(ListWritersAsync, stop);
+    }
 
     private static string ShortId(string id) => id[..Math.Min(id.Length, 12)];
 

@@ -68,6 +68,10 @@ internal sealed class VolumeFreezer(VolumeContext volume)
         }
     }
 
+    /// <summary>A container that writes through the mount of a shared folder stops with its server, and cannot be frozen then.</summary>
+    private bool WaitsForServer(string user) => volume.Newest is { Record.Share: not null }
+        && services.Containers.TryFind(user) is { IsRunning: true } found && services.Shares?.UsesMount(found, name) == true;
+
     private sealed record Tally(TimeSpan Ended, TimeSpan? Since)
     {
         internal TimeSpan At(TimeSpan now) => Ended + (now - Since ?? TimeSpan.Zero);
@@ -89,7 +93,7 @@ internal sealed class VolumeFreezer(VolumeContext volume)
             try
             {
                 var users = await services.Store.LockAsync(owner.name, released.Task, deadline.Token);
-                mounted = [.. mounted.Union(users, StringComparer.Ordinal)];
+                mounted = [.. mounted.Union(users.Where(user => !owner.WaitsForServer(user)), StringComparer.Ordinal)];
             }
             catch (OperationCanceledException e) when (deadline.HasPassed)
             {

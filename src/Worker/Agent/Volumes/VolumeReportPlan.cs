@@ -77,6 +77,8 @@ internal static class VolumeReportPlan
             Repair = observed.Repair,
             IsWritten = observed.IsWritten, HasDatabase = observed.HasDatabase,
             IsServerStopped = observed.IsServerStopped, DatabaseFile = observed.DatabaseFile,
+            IsServerStarting = record.Share is not null && observed.IsServerStarting,
+            ServerError = record.Share is null ? null : observed.ServerError,
             Files = observed.Files,
             LeasedAfter = facts is { IsStored: true, HoldsLease: true } ? record.LeaseWaiver?.EndedAt : null,
         };

@@ -59,6 +59,10 @@ internal sealed class VolumeRunner : IVolumeGuard
 
     public bool HasFilesOrder => volume.Newest is { IsPrimary: true, Record.Files: not null };
 
+    public string? SharedMount => IsShared && services.Shares is { } shares && shares.IsServed(volume.Name)
+        ? shares.Host.Paths.MountPoint(volume.Name)
+        : null;
+
     public TimeSpan FrozenTime => freezer.FrozenTime + lease.FrozenTime;
 
     public bool IsFrozen => lease.HasEnded;
@@ -85,6 +89,11 @@ internal sealed class VolumeRunner : IVolumeGuard
             : role.NeedsLease && !lease.IsHeldFor(role) ? $"this node has no lease for {role.Record.Title}"
             : null);
     }
+
+    public void AdmitDirectWriter() => services.Shares?.Host.Servers.AdmitDirectWriter(volume.Name);
+
+    public async Task<IDisposable?> SuspendSharingAsync() =>
+        services.Shares is { } shares && (IsShared || shares.Host.Servers.Has(volume.Name)) ? await shares.SuspendAsync(volume.Name) : null;
 
     public async Task MountingAsync(string container)
     {
@@ -149,6 +158,8 @@ internal sealed class VolumeRunner : IVolumeGuard
             services.Conditions.Set(ConditionTypes.VolumeStuck, volume.Name, null);
         }
     }
+
+    private bool IsShared => volume.Newest is { IsPrimary: true, Record.Share: not null };
 
     private bool WentBack(VolumeRole role) => role.HasStandbys && volume.FindNewer(role, Local?.Owner).Count > 0;
 

@@ -50,6 +50,10 @@ internal sealed class VolumeApi(EngineDependencies parts)
 
     private static bool IsVisible(ApiRequest request, Volume volume) => request.Deployer?.Spec.Owns(volume.Labels) != false;
 
+    /// <summary>The data of a shared folder is read-only for the host.</summary>
+    private Volume ShowForWriters(VolumeView view) =>
+        Show(view with { Mountpoint = parts.Volumes.FindSharedMount(view.Volume.Name) ?? view.Mountpoint });
+
     private async Task ListAsync(ApiRequest request)
     {
         var filters = request.Filters("dangling", "driver", "label", "name");
@@ -61,7 +65,7 @@ internal sealed class VolumeApi(EngineDependencies parts)
         if (wanted.Dangling is not null)
             wanted = wanted with { OfServices = await Services.ListNeededAsync(volumes, request.Stop) };
         var ofCluster = parts.ClusterVolumes() is { } cluster ? await cluster.ListAsync(filters, request.Stop) : [];
-        var visible = volumes.Where(wanted.Fits).Select(Show).Where(volume => DataVolumes.IsListed(volume.Labels))
+        var visible = volumes.Where(wanted.Fits).Select(ShowForWriters).Where(volume => DataVolumes.IsListed(volume.Labels))
             .Concat(ofCluster).Where(volume => IsVisible(request, volume));
         await request.ReplyAsync(new VolumeListReply { Volumes = [.. visible], Warnings = warnings });
     }
@@ -89,7 +93,7 @@ internal sealed class VolumeApi(EngineDependencies parts)
     private async Task InspectAsync(ApiRequest request)
     {
         var name = request.Argument("name");
-        var volume = await parts.Volumes.FindAsync(name, request.Stop) is { } own ? Show(own)
+        var volume = await parts.Volumes.FindAsync(name, request.Stop) is { } own ? ShowForWriters(own)
             : parts.Volumes.InternalCopies.Find(name) is { } copy ? Show(copy)
             : parts.ClusterVolumes() is { } cluster ? await cluster.FindAsync(name, request.Stop)
             : null;

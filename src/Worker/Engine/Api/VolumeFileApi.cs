@@ -71,7 +71,8 @@ internal sealed class VolumeFileApi(VolumeStore volumes)
         try
         {
             await volumes.HoldAsync(new VolumeCreateRequest { Name = name }, user, CancellationToken.None);
-            using var root = FileOps.OpenDirectory(await volumes.MountAsync(name, user, use, fill: null));
+            var data = await volumes.MountAsync(name, user, use, fill: null);
+            using var root = await Task.Run(() => FileOps.OpenDirectory(use is null ? data : volumes.OpenForWriter(name, data)));
 
             // A user that is no container cannot be frozen, so it holds up standby copies and backups. A reader need not do that.
             if (use is null && volume.IsDirectory)

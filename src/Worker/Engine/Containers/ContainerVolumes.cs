@@ -47,7 +47,7 @@ internal sealed class ContainerVolumes(VolumeStore store, ILogger log)
     internal async Task<MountedVolumes> MountAsync(StoredContainer container, ImmutableArray<string> layers)
     {
         var (volumes, inherited) = (ImmutableArray.CreateBuilder<OciMount>(), ImmutableArray.CreateBuilder<OciMount>());
-        var pins = new List<string>();
+        var (pins, bindsSharedMount) = (new List<string>(), false);
         try
         {
             await HoldMissingAsync(container, layers);
@@ -59,6 +59,7 @@ internal sealed class ContainerVolumes(VolumeStore store, ILogger log)
                     source = mount.IsSharedFolder
                         ? await BindSharedAsync(container, mount, layers)
                         : await MountAsync(container, mount, layers);
+                    bindsSharedMount |= SharedFolders?.IsMountPoint(mount.Name, source) == true;
                     if (mount.Subpath is not null)
                     {
                         source = store.Pin(mount.Name, source, mount.Subpath, container.Id, pins.Count);
@@ -69,7 +70,7 @@ internal sealed class ContainerVolumes(VolumeStore store, ILogger log)
                 (mount.Type == "volume" ? volumes : inherited).Add(BindMounts.Create(mount, source));
             }
 
-            var launchLock = container.Volumes.Any(mount => mount.IsSharedFolder) ? await SharedFolders!.LockLaunchAsync() : null;
+            var launchLock = bindsSharedMount ? await SharedFolders!.LockLaunchAsync() : null;
             return new MountedVolumes(volumes.ToImmutable(), inherited.ToImmutable(), pins) { LaunchLock = launchLock };
         }
         catch (Exception e)
@@ -124,6 +125,12 @@ internal sealed class ContainerVolumes(VolumeStore store, ILogger log)
     {
         var use = new VolumeUse(mount.Destination, mount.ReadOnly) { Request = Request(mount) };
         var source = await store.MountAsync(mount.Name, container.Id, use, mount.NoCopy ? null : Fill(mount, layers));
+
+        // A task without the key outlasts the share, as in the update that removes the key.
+        if (container.Config.Labels.ContainsKey(TaskLabels.TaskId))
+            store.AdmitDirectWriter(mount.Name);
+        else if (!mount.ReadOnly && store.OpenForWriter(mount.Name, source) != source)
+            return await BindSharedAsync(container, mount, layers);
         return Folders is { } folders
             ? await folders.PrepareAsync(container.Config.Labels, mount, () => UserOf(container, layers)) ?? source
             : source;
@@ -185,6 +192,8 @@ internal sealed record MountedVolumes(ImmutableArray<OciMount> Volumes, Immutabl
 {
     /// <summary>See <see cref="SharedFolderBinds.LockLaunchAsync"/>. It is released with the pins.</summary>
     internal IDisposable? LaunchLock { get; init; }
+
+    internal bool HasSharedFolder => LaunchLock is not null;
 
     internal void Unpin()
     {

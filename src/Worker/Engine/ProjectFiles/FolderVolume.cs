@@ -15,6 +15,9 @@ namespace Orchestrator.Worker.Engine.ProjectFiles;
 /// <summary>The project's files in one volume. Its methods run one at a time, so no scan takes an update for a write.</summary>
 internal sealed class FolderVolume(string name, VolumeStore store, FileImages images, TimeProvider time, ILogger log)
 {
+    /// <summary>In a shared folder, because nothing can be renamed into its mount.</summary>
+    private const string SharedStaging = ".orch-staged-files";
+
     private readonly AsyncLock busy = new();
     private readonly string top = store.MountpointOf(name);
 
@@ -197,7 +200,7 @@ internal sealed class FolderVolume(string name, VolumeStore store, FileImages im
         var isRestored = FolderMarks.ReadRestoredImage(top) is not null;
         if (present is null && !isRestored && !Directory.EnumerateFileSystemEntries(top).Any())
         {
-            await store.EditAsync(name, folder => folder.Fill(into => Copy(image, into)));
+            await store.EditUnservedAsync(name, folder => folder.Fill(into => Copy(image, into)));
             return [];
         }
 
@@ -206,7 +209,7 @@ internal sealed class FolderVolume(string name, VolumeStore store, FileImages im
         if (order.IsForFilledVolume && FolderMarks.ReadImage(top) is null)
             scanner = new(new(top), await Task.Run(() => ManifestRecovery.ForFilledVolume(new(top), scanner.Sent), stop), time);
         List<string> conflicts = [];
-        await EditAsync(() =>
+        await EditFilesAsync((writable, staging) =>
         {
             var changes = ListChanges(scanner, image.Manifest);
             var actions = (isRestored, order.IsDeploy) switch
@@ -216,39 +219,42 @@ internal sealed class FolderVolume(string name, VolumeStore store, FileImages im
                 _ => PlanRollback(scanner, changes),
             };
             foreach (var held in actions[FileAction.Hold])
-                FolderMarks.WriteSettled(new(top), held.Before);
+                FolderMarks.WriteSettled(new(writable), held.Before);
             conflicts = NamesOf(actions[FileAction.Conflict]);
-            Commit(new(new(top), [.. actions[FileAction.Apply]]), image);
+            Commit(new(new(writable), [.. actions[FileAction.Apply]]), image, writable, staging);
         });
         return conflicts;
     }
 
-    private void Commit(FolderUpdate update, PackedFiles image)
+    /// <summary>The syncs are of the data's disk, because a mount of a shared folder passes none on.</summary>
+    private void Commit(FolderUpdate update, PackedFiles image, string writable, string staging)
     {
         if (ListConflicts(update) is [_, ..] conflicts)
             throw new IOException($"the application has changed {string.Join(", ", conflicts)}");
-        update.Stage(image.Open, Staging);
+        update.Stage(image.Open, staging);
+        if (writable != top)
+            FileOps.SyncFileSystem(top);
         var wasUnfinished = FolderMarks.IsUnfinished(top);
-        FolderMarks.SetUnfinished(top, true);
+        FolderMarks.SetUnfinished(writable, true);
         try
         {
-            update.Commit(Staging);
+            update.Commit(staging);
         }
         catch (IOException)
         {
             update.Undo();
             FileOps.SyncFileSystem(top);
-            FolderMarks.SetUnfinished(top, wasUnfinished);
+            FolderMarks.SetUnfinished(writable, wasUnfinished);
             throw;
         }
 
         FileOps.SyncFileSystem(top);
-        FolderMarks.WriteImage(top, image.Name);
-        FolderMarks.SetUnfinished(top, false);
+        FolderMarks.WriteImage(writable, image.Name);
+        FolderMarks.SetUnfinished(writable, false);
     }
 
     /// <summary>The edit gets an empty <see cref="Staging"/>, whose space is free again afterwards.</summary>
-    private Task EditAsync(Action edit) => store.EditAsync(name, _ =>
+    private Task EditAsync(Action edit) => store.EditUnservedAsync(name, _ =>
     {
         DeleteStaging();
         try
@@ -261,6 +267,45 @@ internal sealed class FolderVolume(string name, VolumeStore store, FileImages im
             DeleteStaging();
         }
     });
+
+    /// <summary>The edit gets the directory to write, and an empty one from which files can be renamed into that.</summary>
+    private async Task EditFilesAsync(Action<string, string> edit)
+    {
+        if (store.FindSharedMount(name) is not { } mount)
+        {
+            await EditAsync(() => edit(top, Staging));
+            return;
+        }
+
+        // A user that is no container holds up copies and the end of a move. The volume's lock would also hold up the next server.
+        await store.MountAsync(name, SharedStaging, use: null, fill: null);
+        try
+        {
+            await Task.Run(() => EditThroughMount(mount, edit));
+        }
+        finally
+        {
+            await store.UnmountAsync(name, SharedStaging, use: null);
+        }
+    }
+
+    /// <summary>Tasks can rename the staging directory or put a link in its place, so it is used by its descriptor.</summary>
+    private static void EditThroughMount(string mount, Action<string, string> edit)
+    {
+        const uint privateMode = 0b111_000_000;
+        using var folder = FileOps.OpenDirectory(mount);
+        FileTree.Delete(folder, SharedStaging);
+        FileOps.MakeDirectory(folder, SharedStaging, privateMode);
+        try
+        {
+            using var staging = FileOps.OpenDirectory(folder, SharedStaging);
+            edit(mount, FileOps.PathOf(staging));
+        }
+        finally
+        {
+            FileTree.Delete(folder, SharedStaging);
+        }
+    }
 
     private void DeleteStaging()
     {

@@ -1,6 +1,7 @@
 using Orchestrator.Linux;
 using Orchestrator.Worker.Volumes;
 using Orchestrator.Worker.Volumes.Plan;
+using Orchestrator.Worker.Volumes.SharedFolders;
 
 namespace Orchestrator.Worker.Engine.Recovery;
 
@@ -19,6 +20,7 @@ internal static class OwnMounts
         {
             ["containers", _, "shm" or "merged", ..] or ["plugins", _, _, ..] or ["build", _, ..] => true,
             ["volumes", ['.', ..], ..] => true, // pinned subpaths, and volumes that are being removed
+            ["volumes", var name, "_data"] when BrickGuard.IsSet(Path.Combine(dataRoot, "volumes", name, "_data")) => true,
             ["volumes", var name, "_data", ..] => new VolumeFolder(Path.Combine(dataRoot, "volumes"), name).Read() is { } volume
                 && DeviceMountPlan.FromOptions(volume.Options) is not null,
             _ => false,

@@ -24,22 +24,54 @@ internal sealed class FolderServers(ContainerServices services, SharePaths paths
     /// <summary>The capability is for the attributes <c>trusted.*</c>.</summary>
     private static readonly HostConfig Host = new() { NetworkMode = "host", ReadonlyRootfs = true, CapAdd = ["SYS_ADMIN"] };
 
+    private readonly Lock guard = new();
+
     /// <summary>The volumes with a server that has been started and not stopped. It may have ended by itself.</summary>
     internal IEnumerable<string> List() =>
         services.Volumes.List().Where(view => view.Users.Contains(SharePaths.ServerId(view.Volume.Name))).Select(view => view.Volume.Name);
 
-    /// <summary>The runtime's list waits for the launches in progress, and those of a folder wait for its next server.</summary>
-    internal async Task<bool> RunsAsync(string volume, CancellationToken stop) => List().Contains(volume)
-        && (await services.Runtime.ListAsync(stop)).Any(program => program.Id == SharePaths.ServerId(volume) && program.Exit is null);
+    /// <inheritdoc cref="List"/>
+    internal bool Has(string volume) => services.Volumes.Find(volume)?.Users.Contains(SharePaths.ServerId(volume)) == true;
+
+    /// <summary>Null unless it runs. The runtime's list waits for the launches in progress, and those of a folder for its server.</summary>
+    internal async Task<ContainerRecord?> FindAsync(string volume, CancellationToken stop) => Has(volume)
+        ? (await services.Runtime.ListAsync(stop)).FirstOrDefault(program => program.Id == SharePaths.ServerId(volume) && program.Exit is null)
+        : null;
+
+    /// <summary>Only the next start of the server repairs that.</summary>
+    internal bool HasStaleIndex(string volume) => File.Exists(paths.StaleIndexMark(volume));
+
+    /// <summary>Does nothing unless the volume has a server.</summary>
+    internal void AdmitDirectWriter(string volume)
+    {
+        lock (guard)
+        {
+            if (!Directory.Exists(paths.ServerFolder(volume)))
+                return;
+            File.WriteAllBytes(paths.StaleIndexMark(volume), []);
+            BrickGuard.Lift(services.Volumes.MountpointOf(volume));
+        }
+    }
+
+    /// <summary>Sets the <see cref="BrickGuard"/>, unless another writer has been admitted since the server's start.</summary>
+    internal void ExcludeDirectWriters(string volume)
+    {
+        lock (guard)
+        {
+            if (Has(volume) && !HasStaleIndex(volume))
+                BrickGuard.Set(services.Volumes.MountpointOf(volume));
+        }
+    }
 
     /// <exception cref="VolumeException">The volume may not be mounted now.</exception>
     /// <exception cref="RuntimeException">The program cannot be started.</exception>
     internal async Task StartAsync(string volume, CancellationToken stop)
     {
-        await StopAsync(volume);
+        await StopAsync(volume); // it also waits for an edit of the data
         var (id, store) = (SharePaths.ServerId(volume), services.Volumes);
         var request = Prepare(volume, Path.GetDirectoryName(store.MountpointOf(volume))!);
-        await new GfidIndex(store.MountpointOf(volume)).RebuildAsync(stop);
+        if (!await new GfidIndex(store.MountpointOf(volume)).UpdateAsync(stop))
+            await File.WriteAllBytesAsync(paths.StaleIndexMark(volume), [], CancellationToken.None);
         await store.HoldAsync(new() { Name = volume }, id, CancellationToken.None);
         try
         {
@@ -58,8 +90,12 @@ internal sealed class FolderServers(ContainerServices services, SharePaths paths
     {
         await services.Runtime.DeleteAsync(SharePaths.ServerId(volume), CancellationToken.None);
         await services.Volumes.ReleaseAsync([volume], SharePaths.ServerId(volume));
-        if (Directory.Exists(paths.ServerFolder(volume)))
-            FileTree.Delete(paths.ServerFolder(volume));
+        lock (guard)
+        {
+            BrickGuard.Lift(services.Volumes.MountpointOf(volume));
+            if (Directory.Exists(paths.ServerFolder(volume)))
+                FileTree.Delete(paths.ServerFolder(volume));
+        }
     }
 
     /// <summary>For a server that has ended by itself.</summary>

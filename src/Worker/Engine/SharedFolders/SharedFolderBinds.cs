@@ -20,6 +20,8 @@ internal sealed class SharedFolderBinds(SharePaths paths, TimeProvider time)
     /// </summary>
     internal Task<IDisposable> LockLaunchAsync() => launchLock.AcquireAsync(CancellationToken.None);
 
+    internal bool IsMountPoint(string volume, string directory) => directory == paths.MountPoint(volume);
+
     /// <exception cref="VolumeException">The node has no such mount.</exception>
     internal string Find(string volume) => FolderMounts.IsMounted(paths, volume)
         ? paths.MountPoint(volume)

@@ -21,6 +21,17 @@ internal interface IVolumeGuard
     /// <summary>Whether the volume's containers are frozen because its lease has ended.</summary>
     bool IsFrozen => false;
 
+    /// <summary>The node's mount of a folder that it serves, through which its own writers go; null: it serves none now.</summary>
+    string? SharedMount => null;
+
+    /// <summary>Lets a user that has mounted a shared folder write beside its server.</summary>
+    void AdmitDirectWriter()
+    {
+    }
+
+    /// <summary>Stops the server of a shared folder until the result is disposed; null: the volume is not shared.</summary>
+    Task<IDisposable?> SuspendSharingAsync() => Task.FromResult<IDisposable?>(null);
+
     /// <summary>Called before a container mounts the volume.</summary>
     /// <exception cref="VolumeException">The container must not start.</exception>
     Task MountingAsync(string container);

@@ -2,6 +2,7 @@ using Orchestrator.Linux;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Volumes;
 using Orchestrator.Worker.Volumes.Replication;
+using Orchestrator.Worker.Volumes.SharedFolders;
 
 namespace Orchestrator.Worker.Volumes.Owned;
 
@@ -65,6 +66,7 @@ internal sealed class OwnedVolumeFolder(string volumes, string name)
             ReceivedCopy.Promote(Staging.Data);
         else
             ReceivedCopy.Salvage(Staging.Data);
+        new GfidIndex(ReceivedCopy.Folder.Data).MoveBeside(Staging.Data);
         DeleteCopyFolder();
     }
 

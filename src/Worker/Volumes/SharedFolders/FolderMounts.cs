@@ -1,3 +1,4 @@
+using System.Globalization;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Worker.Volumes.SharedFolders;
@@ -17,13 +18,25 @@ internal enum MountState
 /// A node's mounts of shared folders, each with a client that outlives the daemon. Nothing here makes a call into a mount, so a server that
 /// does not respond holds up nothing. Used by one loop.
 /// </summary>
-/// <param name="group">The cgroup above those of the clients.</param>
-internal sealed class FolderMounts(SharePaths paths, string group)
+/// <param name="instanceGroup">The cgroup above all of this node.</param>
+internal sealed class FolderMounts(SharePaths paths, string instanceGroup)
 {
     private readonly Dictionary<string, DetachedChild> clients = new(StringComparer.Ordinal);
 
+    internal string InstanceGroup => instanceGroup;
+
     internal static bool IsMounted(SharePaths paths, string volume) =>
         Directory.Exists(paths.Mounts) && Mounts.Below(RealMountPoint(paths, volume)).Count > 0;
+
+    /// <summary>Whether the process has the node's mount of the folder, and not its data.</summary>
+    internal bool IsBoundBy(string volume, int pid)
+    {
+        if (!Directory.Exists(paths.Mounts))
+            return false;
+        var point = RealMountPoint(paths, volume);
+        return ReadMounts("self").LastOrDefault(line => line.Point == point) is { } mount
+            && ReadMounts(pid.ToString(CultureInfo.InvariantCulture)).Any(line => line.Source.Device == mount.Source.Device);
+    }
 
     /// <summary>The volumes that have a mount point.</summary>
     internal List<string> List() => Directory.Exists(paths.Mounts) ? FileTree.Names(paths.Mounts) : [];
@@ -67,9 +80,22 @@ internal sealed class FolderMounts(SharePaths paths, string group)
         FileTree.Delete(paths.ClientFolder(volume));
     }
 
+    /// <summary>None if the process has ended.</summary>
+    private static IReadOnlyList<MountLine> ReadMounts(string process)
+    {
+        try
+        {
+            return Mounts.ParseLines(KernelFile.ReadOrNull($"/proc/{process}/mountinfo") ?? "");
+        }
+        catch (LinuxException ended) when (ended.Errno is Errno.EINVAL or Errno.ESRCH)
+        {
+            return [];
+        }
+    }
+
     private static string RealMountPoint(SharePaths paths, string volume) => Path.Combine(Mounts.RealPath(paths.Mounts), volume);
 
     private DetachedChild ClientOf(string volume) => clients.TryGetValue(volume, out var known)
         ? known
-        : clients[volume] = new($"{group}/{SharePaths.Digest(volume)}", Path.Combine(paths.ClientFolder(volume), "log"));
+        : clients[volume] = new(SharePaths.ClientGroup(instanceGroup, volume), Path.Combine(paths.ClientFolder(volume), "log"));
 }

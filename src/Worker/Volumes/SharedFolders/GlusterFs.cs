@@ -4,39 +4,41 @@ namespace Orchestrator.Worker.Volumes.SharedFolders;
 
 /// <summary>
 /// The programs and settings of GlusterFS: one brick without glusterd, and a FUSE client for each mount. Both speak over unix sockets only.
-/// With <see cref="GfidIndex"/>, this is all that orch knows of it. docs/design/shared-folders.md has the reasons for the settings.
+/// docs/design/shared-folders.md has the reasons for the settings.
 /// </summary>
 public static class GlusterFs
 {
-    /// <summary>The only thread of a client that takes calls from the kernel.</summary>
-    internal const string ReaderThread = "glfs_fuseproc";
-
-    /// <summary>The RPC program of the call with which a client completes its connection.</summary>
-    internal const uint HandshakeProgram = 14398633;
-
     /// <summary>The directory of the brick that clients mount. The brick is the volume's folder, so its index is beside the data.</summary>
-    private const string Export = "/_data";
+    internal const string DataName = "_data";
+
+    private const string Export = "/" + DataName;
 
     private const string ServerProgram = "glusterfsd", ClientProgram = "glusterfs";
 
-    /// <summary>The longest time for which a client misses a change that has not passed through the server.</summary>
+    /// <summary>The translator that fails the client's interrupts, and logs each as an error.</summary>
+    private const string Interrupts = "interrupts";
+
+    /// <summary>The longest time for which a client uses what it has cached.</summary>
     internal static TimeSpan CacheTime => TimeSpan.FromSeconds(1);
 
-    public static bool IsInstalled => File.Exists("/dev/fuse")
-        && ChildEnvironment.FindProgram(ServerProgram) is not null && ChildEnvironment.FindProgram(ClientProgram) is not null;
+    /// <summary>The host has both programs. <see cref="GlusterTrial"/> finds out whether they work.</summary>
+    public static bool IsInstalled => Programs.Count == 2;
+
+    internal static IReadOnlyList<string> Programs =>
+        [.. new[] { ServerProgram, ClientProgram }.Select(name => ChildEnvironment.FindProgram(name)).OfType<string>()];
 
     /// <exception cref="IOException">The program is not installed.</exception>
     internal static IReadOnlyList<string> ServerCommand(string settings) => Command(ServerProgram, settings);
 
     /// <summary>The kernel caches nothing, because no invalidation would reach it before the next call.</summary>
     /// <inheritdoc cref="ServerCommand"/>
-    internal static IReadOnlyList<string> ClientCommand(string settings, string mountPoint) =>
+    internal static IReadOnlyList<string> ClientCommand(string settings, string mountPoint, string export = Export) =>
     [
-        .. Command(ClientProgram, settings), $"--subdir-mount={Export}", "--entry-timeout=0", "--attribute-timeout=0",
+        .. Command(ClientProgram, settings), $"--subdir-mount={export}", "--entry-timeout=0", "--attribute-timeout=0",
         "--direct-io-mode=on", "--fopen-keep-cache=off", "--lru-limit=8192", mountPoint,
     ];
 
-    internal static string ServerSettings(string brick, string socket) => $"""
+    internal static string ServerSettings(string brick, string socket, string export = Export) => $"""
         volume posix
           type storage/posix
           option directory {brick}
@@ -65,7 +67,7 @@ public static class GlusterFs
           option transport-type socket
           option transport.address-family unix
           option transport.socket.listen-path {socket}
-          option auth.addr.folder.allow {Export}(*)
+          option auth.addr.folder.allow {export}(*)
           option inode-lru-limit 8192
           option event-threads 1
           subvolumes folder
@@ -75,7 +77,8 @@ public static class GlusterFs
 
     /// <summary>
     /// One event thread keeps an invalidation ahead of the replies that follow it, such as that to a lock. The server sends none for a file
-    /// that a rename replaces, so the last translator makes each lookup ask for an attribute that the cache cannot have.
+    /// that a rename replaces, so the translator "names" makes each lookup ask for an attribute that the cache cannot have.
+    /// The client's own interrupt of a lock is an fgetxattr, for whose reply that thread would wait. So it fails at once.
     /// </summary>
     internal static string ClientSettings(string socket) => $"""
         volume client
@@ -109,13 +112,21 @@ public static class GlusterFs
           option xattr-cache-list user.orch.uncached
           subvolumes attributes
         end-volume
+        volume {Interrupts}
+          type debug/error-gen
+          option enable fgetxattr
+          option failure 100
+          subvolumes names
+        end-volume
 
         """;
 
     /// <summary>The message of the last line of a log, without its time, so that a condition with it stays the same.</summary>
-    internal static string LastError(IEnumerable<string> log) => log.LastOrDefault(line => line.Trim().Length > 0) is { } line
+    internal static string LastError(IEnumerable<string> log) => log.LastOrDefault(IsError) is { } line
         ? line[(line.IndexOf("] ", StringComparison.Ordinal) + 1)..].Trim()
         : "it gave no reason";
+
+    private static bool IsError(string line) => line.Trim().Length > 0 && !line.Contains($"-{Interrupts}: ", StringComparison.Ordinal);
 
     private static string[] Command(string program, string settings) =>
     [

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Orchestrator.Runtime.Wire;
 
 namespace Orchestrator.Worker.Volumes.SharedFolders;
 
@@ -29,6 +30,10 @@ internal sealed class SharePaths(string execRoot)
     /// <summary>A short name for the volume, because a socket's path has at most 107 characters.</summary>
     internal static string Digest(string volume) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(volume)), 0, 6);
 
+    /// <summary>The cgroup of a mount's client.</summary>
+    internal static string ClientGroup(string instanceGroup, string volume) =>
+        $"{instanceGroup}/{ShimPaths.SharesGroupName}/{Digest(volume)}";
+
     internal string MountPoint(string volume) => Path.Combine(Mounts, volume);
 
     internal string ServerFolder(string volume) => Path.Combine(Root, $"s-{Digest(volume)}");
@@ -37,6 +42,9 @@ internal sealed class SharePaths(string execRoot)
 
     /// <summary>The only directory of the exec root that the server sees.</summary>
     internal string ServerRun(string volume) => Path.Combine(ServerFolder(volume), "run");
+
+    /// <summary>Exists while the folder's index may not match its files.</summary>
+    internal string StaleIndexMark(string volume) => Path.Combine(ServerFolder(volume), "stale");
 
     internal string ServerSocket(string volume) => Path.Combine(ServerRun(volume), "sock");
 

@@ -1,8 +1,10 @@
-"""Uses a node's mount of a shared folder: client.py upload FOLDER STOP-FILE, or client.py count FOLDER ROUNDS."""
+"""Uses a node's mount of a shared folder: client.py upload FOLDER STOP-FILE, count FOLDER ROUNDS, or interrupt FOLDER ROUNDS."""
 
+import ctypes
 import fcntl
 import json
 import os
+import signal
 import socket
 import sys
 import time
@@ -46,4 +48,35 @@ def increment(descriptor):
     os.pwrite(descriptor, b"%8d" % (int(os.pread(descriptor, 8, 0) or 0) + 1), 0)
 
 
-{"upload": upload, "count": count}[sys.argv[1]](Path(sys.argv[2]), sys.argv[3])
+def interrupt(folder, rounds):
+    """Lets 67 processes wait for one lock. The clock signals them at the same instants as those of other nodes."""
+    signal.signal(signal.SIGALRM, lambda *_: None)
+    reader, writer = os.pipe()
+    for _ in range(67):
+        if os.fork() == 0:
+            try:
+                os.write(writer, bytes(wait_for_lock(folder) for _ in range(int(rounds))))
+            finally:
+                os._exit(0)
+    os.close(writer)
+    results = os.fdopen(reader, "rb").read()
+    print(json.dumps({name: results.count(number) for number, name in enumerate(["interrupted", "granted", "wrong"])}))
+
+
+def wait_for_lock(folder, period=0.5):
+    """A holder keeps the lock until its signal, so that its unlock races with the others' interrupts."""
+    lock = os.open(folder / "lock", os.O_CREAT | os.O_RDWR)
+    signal.setitimer(signal.ITIMER_REAL, period - time.time() % period + 0.001, period)
+    is_granted = ctypes.CDLL(None).flock(lock, fcntl.LOCK_EX) == 0
+    try:
+        if is_granted:
+            (folder / "holder").mkdir()
+            signal.pause()
+            (folder / "holder").rmdir()
+            fcntl.flock(lock, fcntl.LOCK_UN)
+    except OSError:
+        return 2
+    return int(is_granted)  # the file stays open, so a lock that an interrupted call has left would block all
+
+
+{"upload": upload, "count": count, "interrupt": interrupt}[sys.argv[1]](Path(sys.argv[2]), sys.argv[3])

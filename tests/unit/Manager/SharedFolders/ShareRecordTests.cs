@@ -129,6 +129,18 @@ public sealed class ShareRecordTests : SharedFolderScene
     }
 
     [Fact]
+    public void A_node_with_only_the_client_gets_tasks_but_not_the_data()
+    {
+        Describe(1, description => description with { LacksGlusterServer = true });
+        Cluster.Run(Web(3));
+
+        Assert.Equal([1, 1, 1], Cluster.Spread());
+        Assert.NotEqual(Id(1), Folder.Primary);
+        Assert.Equal("SharedFolderLacksProgram", Problems);
+        Assert.Equal(RefusalKind.Conflict, Cluster.Do(new MoveVolume("uploads", Id(1), 0) { At = Now })?.Kind);
+    }
+
+    [Fact]
     public void A_node_without_the_program_gets_no_task_no_data_and_no_copy()
     {
         Uninstall(1);

@@ -71,6 +71,20 @@ public sealed class SharedFolderMoveTests : SharedFolderScene
         AssertStillServing(others);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_folder_leaves_a_full_disk_only_if_a_writer_keeps_failing(bool fails)
+    {
+        Cluster.Run(Web(3, Copied));
+        var (standby, full) = (Folder.Standbys.Single(), new NodeCondition { Type = ConditionTypes.DiskFull, Subject = "/data", Since = Now });
+        Cluster.Fault = task => fails && Folder.Primary == Id(1) && task.Status.State == TaskState.Running ? TaskState.Failed : null;
+
+        Do(new RegisterNode(Id(1), Scene.NodeOf(1).Description!, "") { At = Now, Conditions = [full] }, seconds: 120);
+
+        Assert.Equal(fails ? standby : Id(1), Folder.Primary);
+    }
+
     [Fact]
     public void Without_a_standby_new_tasks_wait_for_the_lost_primary()
     {

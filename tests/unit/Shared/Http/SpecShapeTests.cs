@@ -22,7 +22,8 @@ public sealed class SpecShapeTests
     [InlineData("Node", typeof(Node), "WireGuardAddr ClusterAddr BoundAddr Number DataPathAddr")]
     [InlineData("NodeSpec", typeof(NodeSpec), "")]
     [InlineData("NodeDescription", typeof(NodeDescription),
-        "UsedRanges TunnelKey WireGuard CallsOut Volumes TunnelMTU HeapLimitBytes Boot CSIInfo FloatingAddresses GlusterFS NeedsVrrp2")]
+        "UsedRanges TunnelKey WireGuard CallsOut Volumes TunnelMTU HeapLimitBytes Boot CSIInfo FloatingAddresses GlusterFS NeedsVrrp2"
+        + " LacksGlusterServer")]
     [InlineData("Network", typeof(Network), "Version Services")]
     [InlineData("NetworkContainer", typeof(NetworkContainer), "")]
     [InlineData("ImageSummary", typeof(ImageSummary), "VirtualSize")]

@@ -4,15 +4,17 @@ namespace Orchestrator.Cli.Commands.Nodes.Hosts;
 
 /// <summary>A program that only the clusters with a certain feature need.</summary>
 /// <param name="Name">The value of <c>--install</c>.</param>
-/// <param name="Program">It is on the path when the package is installed.</param>
+/// <param name="Test">A shell command that succeeds when the package is installed.</param>
 /// <param name="Lack">The consequence of its absence, after "this node".</param>
-internal sealed record OptionalPackage(string Name, string Program, string ForApt, string ForDnf, string Lack)
+internal sealed record OptionalPackage(string Name, string Test, string ForApt, string ForDnf, string Lack)
 {
-    internal static OptionalPackage GlusterFs { get; } =
-        new("glusterfs", "glusterfs", "glusterfs-client", "glusterfs-server", "gets no task with a shared folder");
+    /// <summary>The RPM of the client has the server's program too, but not its translators.</summary>
+    internal static OptionalPackage GlusterFs { get; } = new(
+        "glusterfs", "test -e \"$(glusterfs --print-xlatordir)/protocol/server.so\"", "glusterfs-client", "glusterfs-server",
+        "gets no task with a shared folder");
 
     internal static OptionalPackage Keepalived { get; } =
-        new("keepalived", "keepalived", "keepalived", "keepalived", "cannot hold the floating address");
+        new("keepalived", "command -v keepalived", "keepalived", "keepalived", "cannot hold the floating address");
 
     internal static Option<string[]> CreateFlag() =>
         Flags.List("--install", "Also install glusterfs, for shared folders, or keepalived, for a floating address", "package");
@@ -31,13 +33,13 @@ internal sealed record OptionalPackage(string Name, string Program, string ForAp
     {
         var output = await host.RunScriptAsync($"the installation of {Name}", $$"""
             PATH=$PATH:/usr/sbin
-            if command -v {{Program}} >/dev/null; then exit; fi
+            if { {{Test}}; } >/dev/null 2>&1; then exit; fi
             trap '' HUP
             note() { echo "$*" >&2; }
             fail() { echo "$*"; exit 1; }
             {{HostScripts.Read("dependencies.sh")}}
             install_packages {{ForApt}} {{ForDnf}} </dev/null >&2
-            if command -v {{Program}} >/dev/null; then echo installed; else echo missing; fi
+            if { {{Test}}; } >/dev/null 2>&1; then echo installed; else echo missing; fi
             """, stop);
         var failure = $"the package of {Name} cannot be installed, so this node {Lack}";
         return output.Trim() switch

@@ -53,7 +53,11 @@ internal sealed class RootAccess(ContainerServices services, RecordedContainer r
         try
         {
             foreach (var name in volumeNames)
-                paths[name] = await services.Volumes.MountAsync(name, user, null, null);
+            {
+                var data = await services.Volumes.MountAsync(name, user, null, null);
+                paths[name] = write ? services.Volumes.OpenForWriter(name, data) : data;
+            }
+
             foreach (var mount in container.Volumes.Where(v => v.IsSharedFolder))
                 paths[mount.Name] = services.SharedFolders!.Find(mount.Name);
             var binds = Binds(container, volume =>

@@ -122,7 +122,7 @@ internal sealed class ContainerLauncher(
             Console = ConsoleSizes.From(host.ConsoleSize),
             SeccompUnconfined = ContainerSecurityPlan.AllowsAllCalls(host),
         };
-        return container.Volumes.Any(mount => mount.IsSharedFolder) ? ZeroRangeFilter.AddTo(request, services.Facts.Kernel) : request;
+        return mounted.HasSharedFolder ? ZeroRangeFilter.AddTo(request, services.Facts.Kernel) : request;
     }
 
     private OciSpec WithDockerSocket(OciSpec spec, LayerStack layers)

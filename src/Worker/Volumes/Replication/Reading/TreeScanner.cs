@@ -25,6 +25,9 @@ internal sealed class TreeScanner(string root, string scratch, ScanMode mode, Ti
     /// <summary>If set, large files are read only where they have been written.</summary>
     internal ScanWrites? Writes { get; init; }
 
+    /// <summary>In <see cref="ScanMode.Verify"/>, the attributes of a file with an earlier ctime are not read.</summary>
+    internal long CheckedBefore { get; init; }
+
     /// <summary>The tree has a mount or a btrfs subvolume in it.</summary>
     internal bool SpansDevices { get; private set; }
 
@@ -40,7 +43,7 @@ internal sealed class TreeScanner(string root, string scratch, ScanMode mode, Ti
     internal string Path => walker.Path;
 
     /// <summary>The clock with which the kernel stamps files, which no other can stand in for.</summary>
-    private static long Now => (TimeProvider.System.GetUtcNow() - DateTimeOffset.UnixEpoch).Ticks * TimeSpan.NanosecondsPerTick;
+    internal static long Now => (TimeProvider.System.GetUtcNow() - DateTimeOffset.UnixEpoch).Ticks * TimeSpan.NanosecondsPerTick;
 
     internal IEnumerable<ScannedEntry> Scan(TreeManifest? basis, CancellationToken cancel)
     {
@@ -105,7 +108,7 @@ internal sealed class TreeScanner(string root, string scratch, ScanMode mode, Ti
         if (TryWatch(status, Math.Max(known.Size, status.Size)))
             return isSameInode && known.Matches(status) && IsUnwritten(stamp, status) ? Found(known, stamp, status, null) : null;
         if (known.Matches(status) && (mode == ScanMode.Verify
-            ? known is { Attributes.IsEmpty: true, Kind: not FileKind.Symlink }
+            ? known is { Attributes.IsEmpty: true, Kind: not FileKind.Symlink } || status.Changed < CheckedBefore
             : isSameInode && stamp.Changed != 0 && stamp.Changed == status.Changed))
             return Found(known, stamp, status, null);
         if (mode is not (ScanMode.BeforeFreeze or ScanMode.BeforeClone) || !isSameInode || IsSettled(status)

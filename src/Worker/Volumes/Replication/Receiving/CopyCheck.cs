@@ -9,6 +9,9 @@ namespace Orchestrator.Worker.Volumes.Replication.Receiving;
 /// </summary>
 internal sealed class CopyCheck : IChangeSink
 {
+    /// <summary>The kernel stamps files with a clock that is behind by up to so many nanoseconds.</summary>
+    private const long ClockTick = 20_000_000;
+
     private readonly List<string> path = [];
     private bool isFound;
 
@@ -21,13 +24,22 @@ internal sealed class CopyCheck : IChangeSink
     }
 
     /// <summary>The first path whose name, kind, links, length or attributes are not the manifest's; null if there is none.</summary>
-    internal static string? FindDifference(CopyFolder folder, TreeManifest manifest, CancellationToken cancel)
+    /// <param name="checkedBefore">See <see cref="CopyFolder.CheckedBefore"/>.</param>
+    internal static string? FindDifference(CopyFolder folder, TreeManifest manifest, long checkedBefore, CancellationToken cancel)
     {
         var check = new CopyCheck();
-        using var scanner = new TreeScanner(folder.Data, folder.Root, ScanMode.Verify, TimeSpan.Zero);
+        using var scanner = new TreeScanner(folder.Data, folder.Root, ScanMode.Verify, TimeSpan.Zero) { CheckedBefore = checkedBefore };
         using var diff = new TreeDiff(manifest, folder.Manifests, check, folder.Root);
         using var found = diff.Run(scanner, cancel);
         return found.Digest == manifest.Digest ? null : $"/{string.Join('/', check.path.Skip(1))}";
+    }
+
+    /// <summary>Spares the check of the final copy the files that do not change until then. That check reports a difference.</summary>
+    internal static void CheckAhead(CopyFolder folder, TreeManifest manifest, CancellationToken cancel)
+    {
+        var began = TreeScanner.Now - ClockTick;
+        if (FindDifference(folder, manifest, folder.CheckedBefore, cancel) is null)
+            folder.CheckedBefore = began;
     }
 
     public void Remove(int depth, string name)

@@ -26,6 +26,12 @@ internal sealed class CopyFolder(string path)
 
     internal SpareSpace Spare { get; set; } = SpareSpace.None;
 
+    /// <summary>Called when a copy that is not final has arrived. Its failure is that of the copy. True: a final one will follow.</summary>
+    internal Func<SpaceGuard, CancellationToken, bool>? Prepare { get; set; }
+
+    /// <summary>The attributes of a file with an earlier ctime, in nanoseconds, have been compared with the manifest.</summary>
+    internal long CheckedBefore { get; set; }
+
     /// <summary>Called between all steps that change the disk. Tests stop the received copy there.</summary>
     internal Action? Step { get; set; }
 

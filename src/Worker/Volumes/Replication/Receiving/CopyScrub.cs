@@ -41,7 +41,7 @@ internal sealed class CopyScrub(CopyFolder folder)
         {
             damage = manifest is null ? "the list of its files"
                 : Compare(walker, manifest.Read(), pauses, cancel)
-                    ?? (pausedAt is [] ? CopyCheck.FindDifference(folder, manifest, cancel) : null);
+                    ?? (pausedAt is [] ? CopyCheck.FindDifference(folder, manifest, checkedBefore: 0, cancel) : null);
         }
         catch (LinuxException e) when (e.Errno == Errno.EIO)
         {

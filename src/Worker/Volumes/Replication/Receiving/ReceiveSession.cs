@@ -44,6 +44,8 @@ internal sealed class ReceiveSession(CopyFolder folder, CopyChannel channel, Fun
             if (trailer.SnapshotTime is { } instant)
                 Commit(asked with { SnapshotTime = instant }, kind, trailer);
             isCommitted = trailer.SnapshotTime is not null;
+            if (isCommitted && kind != CopyKind.Final && folder.Prepare?.Invoke(space, cancel) == true)
+                CopyCheck.CheckAhead(folder, manifest!, cancel);
             channel.Writer.WriteFlag(isCommitted);
             channel.Writer.Flush();
         }
@@ -161,7 +163,7 @@ internal sealed class ReceiveSession(CopyFolder folder, CopyChannel channel, Fun
                 return;
         }
 
-        if (kind == CopyKind.Final && CopyCheck.FindDifference(folder, manifest!, cancel) is { } path)
+        if (kind == CopyKind.Final && CopyCheck.FindDifference(folder, manifest!, folder.CheckedBefore, cancel) is { } path)
         {
             folder.Save(folder.Record with { Digest = null, Damage = ReplicationException.Printable(path) });
             throw new InvalidDataException($"{path} in {folder.Data} is not as it was sent");

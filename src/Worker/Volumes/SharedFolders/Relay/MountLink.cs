@@ -1,56 +1,57 @@
-using System.Net;
 using System.Net.Sockets;
-using Orchestrator.Linux;
-using Orchestrator.Shared.Hosting;
-using Orchestrator.Shared.Rpc;
 using Orchestrator.Shared.Security;
+using Orchestrator.Worker.Volumes.SharedFolders.Relay.Rpc;
+using Orchestrator.Worker.Volumes.SharedFolders.Relay.Sessions;
 
 namespace Orchestrator.Worker.Volumes.SharedFolders.Relay;
 
-/// <summary>
-/// Connects the client of one mount to the folder's present primary. If the server announces its stop, new calls wait in the kernel and the
-/// open ones get their replies, so none fails or runs twice. If the connection is lost, calls fail until there is a new one.
-/// </summary>
+/// <summary>The relay's part in one mount: it gives the client a <see cref="MountSession"/>, and kills a client that hangs.</summary>
 internal sealed class MountLink : IAsyncDisposable
 {
-    /// <summary>A call that waits for a lock may get no reply at all.</summary>
-    internal static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan IdleInterval = TimeSpan.FromSeconds(1), WaitInterval = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>A reply can lead to another call, as when the client reopens its files.</summary>
-    private static readonly TimeSpan QuietTime = TimeSpan.FromMilliseconds(250);
-
-    private static readonly Backoff Retry = new() { First = TimeSpan.FromMilliseconds(20), Max = TimeSpan.FromMilliseconds(500) };
-
-    private readonly CredentialHolder credentials;
+    private readonly string id;
     private readonly TimeProvider time;
+    private readonly ServerLink server;
+    private readonly MountProcesses processes;
     private readonly CancellationTokenSource disposed = new();
-    private readonly AsyncSignal changed = new();
     private readonly Task running;
-    private volatile MountedFolder folder;
-    private volatile CallCounter? connection;
-    private volatile string? error;
-    private ReaderPause? pause;
+    private volatile MountSession? session;
+    private volatile bool hasHung;
 
     internal MountLink(MountedFolder folder, CredentialHolder credentials, TimeProvider time)
     {
-        (this.folder, this.credentials, this.time) = (folder, credentials, time);
-        running = AcceptAsync(RelaySockets.Listen(folder.Socket), disposed.Token);
+        (id, this.time, server, processes) = (folder.Id, time, new(folder, credentials, time), new(folder));
+        processes.EndFormerHolders();
+        var probe = new MountProbe(folder.MountPoint, () => session is { OwesReply: true }, time);
+        running = Task.WhenAll(AcceptAsync(RelaySockets.Listen(folder.Socket), disposed.Token), probe.RunAsync(KillClient, disposed.Token));
     }
 
-    internal MountStatus Status => new(folder.Id, connection is { HasHandshake: true }, error);
-
-    internal void Follow(MountedFolder next)
+    internal MountStatus TakeStatus() => new(id, session is { IsConnected: true }, server.Error)
     {
-        folder = next;
-        changed.NotifyAll();
-    }
+        HasClientHung = hasHung, StalledSeconds = (int)(session?.Stalled.TotalSeconds ?? 0), EndedHolders = [.. processes.TakeEnded()],
+    };
+
+    internal void Follow(MountedFolder next) => server.Follow(next);
 
     public async ValueTask DisposeAsync()
     {
         await disposed.CancelAsync();
         await running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        Resume();
         disposed.Dispose();
+    }
+
+    private static async Task ReadCallsAsync(MountSession session, Stream client, CancellationToken stop)
+    {
+        var (buffer, records) = (new byte[RelaySockets.MaxFrameBytes], new RecordReader(session.FromClient));
+        while (await client.ReadAsync(buffer, stop) is > 0 and var length)
+            records.Add(buffer.AsSpan(0, length));
+    }
+
+    private void KillClient()
+    {
+        hasHung = true;
+        processes.KillClient();
     }
 
     /// <summary>A client has one connection, so a new one replaces the last.</summary>
@@ -61,134 +62,43 @@ internal sealed class MountLink : IAsyncDisposable
             for (var client = await listener.AcceptAsync(stop); ;)
             {
                 var next = listener.AcceptAsync(stop).AsTask();
-                using (client)
-                    await ServeAsync(client, next, stop);
+                await using (var stream = new NetworkStream(client, ownsSocket: true))
+                    await ServeAsync(stream, next, stop);
                 client = await next;
             }
         }
     }
 
-    private async Task ServeAsync(Socket client, Task replaced, CancellationToken stop)
+    private async Task ServeAsync(Stream client, Task replaced, CancellationToken stop)
     {
+        var replies = new RecordWriter();
+        var served = new MountSession(replies.Add, processes.Callers, time);
+        (session, hasHung) = (served, false);
         try
         {
-            await RelaySockets.UntilFirstEndsAsync(stop, ends => ServeAsync(client, ends), replaced.WaitAsync);
+            await RelaySockets.UntilFirstEndsAsync(
+                stop, ends => replies.RunAsync(client, ends), ends => ReadCallsAsync(served, client, ends),
+                ends => server.RunAsync(served, ends), ends => TickAsync(served, ends), replaced.WaitAsync);
         }
         catch (Exception failure) when (RelaySockets.IsDisconnect(failure))
         {
-            error = $"the connection has ended: {failure.Message}";
+            await Console.Error.WriteLineAsync($"the connection of a client has ended: {failure.Message}");
         }
         finally
         {
-            connection = null;
+            session = null;
+            served.End();
         }
     }
 
-    private async Task ServeAsync(Socket socket, CancellationToken stop)
+    private async Task TickAsync(MountSession served, CancellationToken stop)
     {
-        var (server, target) = await ConnectAsync(stop);
-        await using (server)
-        {
-            await using var client = new NetworkStream(socket);
-            var (calls, stopping) = (new CallCounter(), new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
-            (connection, error) = (calls, null);
-            await RelaySockets.UntilFirstEndsAsync(
-                stop, ends => CopyCallsAsync(client, server, calls, ends), ends => CopyRepliesAsync(server, client, calls, stopping, ends),
-                ends => PauseAroundAsync(PeerUser.ProcessOf(socket), calls, stopping.Task, ends),
-                ends => changed.UntilAsync(() => folder.Primary != target.Primary, ends));
-        }
-    }
-
-    /// <summary>The relay retries while the GlusterFS client waits, because the client's own retry takes seconds.</summary>
-    private async Task<(Stream Server, MountedFolder Target)> ConnectAsync(CancellationToken stop)
-    {
-        for (var attempt = 1; ; attempt++)
-        {
-            var target = folder;
-            using var deadline = new Deadline(RelaySockets.ConnectTimeout, time, stop);
-            try
-            {
-                return (await DialAsync(target, deadline.Token), target);
-            }
-            catch (Exception failure) when (RelaySockets.IsDisconnect(failure) && !stop.IsCancellationRequested)
-            {
-                var isUnreachable = deadline.HasPassed || failure is SocketException { SocketErrorCode: SocketError.HostUnreachable };
-                error = isUnreachable ? $"{target.Address} does not respond. If its node is up, a firewall may block that TCP port" : failure.Message;
-            }
-
-            await changed.UntilAsync(() => folder != target, Retry.Delay(attempt, 0), time, stop);
-        }
-    }
-
-    private async Task<Stream> DialAsync(MountedFolder target, CancellationToken stop)
-    {
-        var address = IPEndPoint.Parse(target.Address ?? throw new IOException("it has not reported an address yet"));
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
-        Stream? server = null;
-        try
-        {
-            await socket.ConnectAsync(address, stop);
-            server = await MutualTls.Client(_ => new(RelaySockets.Open(socket)), credentials, time, new(Role: null, target.Primary))(stop);
-            await RelaySockets.WriteTextAsync(server, target.Id, stop);
-            return await RelaySockets.ReadTextAsync(server, stop) is [_, ..] refusal ? throw new IOException(refusal) : server;
-        }
-        catch
-        {
-            await (server?.DisposeAsync() ?? ValueTask.CompletedTask);
-            socket.Dispose();
-            throw;
-        }
-    }
-
-    /// <summary>Ends the pause that the last connection has left, and begins one when this connection's server stops.</summary>
-    private async Task PauseAroundAsync(int client, CallCounter calls, Task stopping, CancellationToken stop)
-    {
-        while (pause is not null && !stopping.IsCompleted)
-        {
-            if (await IsQuietAsync(calls, stop) && calls.HasHandshake)
-                Resume();
-        }
-
-        await stopping.WaitAsync(stop);
-        if (pause is not { IsOver: false })
-            pause = await ReaderPause.BeginAsync(client);
-        for (var began = time.GetTimestamp(); time.GetElapsedTime(began) < DrainTimeout;)
-        {
-            if (await IsQuietAsync(calls, stop))
-                return;
-        }
-    }
-
-    private async Task<bool> IsQuietAsync(CallCounter calls, CancellationToken stop)
-    {
-        var before = calls.Completed;
-        await Task.Delay(QuietTime, time, stop);
-        return before is not null && calls.Completed == before;
-    }
-
-    private void Resume() => Interlocked.Exchange(ref pause, null)?.End();
-
-    private static async Task CopyCallsAsync(Stream client, Stream server, CallCounter calls, CancellationToken stop)
-    {
-        var buffer = new byte[RelaySockets.MaxFrameBytes];
-        while (await client.ReadAsync(buffer, stop) is > 0 and var length)
-        {
-            calls.AddFromClient(buffer.AsSpan(0, length));
-            await server.WriteAsync(buffer.AsMemory(0, length), stop);
-        }
-    }
-
-    private static async Task CopyRepliesAsync(
-        Stream server, Stream client, CallCounter calls, TaskCompletionSource stopping, CancellationToken stop)
-    {
-        var buffer = new byte[RelaySockets.MaxFrameBytes];
         while (true)
         {
-            var bytes = await RelaySockets.ReadFrameAsync(server, buffer, stop);
-            if (bytes.IsEmpty)
-                stopping.TrySetResult();
-            await client.WriteAsync(bytes, stop);
-            calls.AddFromServer(bytes.Span);
+            await Task.Delay(WaitInterval, time, stop);
+            await served.Changed.UntilAsync(() => served.HasWaits, IdleInterval - WaitInterval, time, stop);
+            served.Tick();
+            processes.KeepMarks(served.Holders);
         }
     }
 }

@@ -73,7 +73,7 @@ public sealed class RelayHost
 
         port ??= new(own, time);
         var error = await port.ApplyAsync(config.Listen, config.Served);
-        return new(error) { Mounts = [.. mounts.Values.Select(link => link.Status)] };
+        return new(error) { Mounts = [.. mounts.Values.Select(link => link.TakeStatus())] };
     }
 
     private CredentialHolder UseCredentials(RelayConfig config)

@@ -20,12 +20,22 @@ internal sealed record RelayConfig(string Certificate, string Roots, string List
 internal sealed record ServedFolder(string Id, string Socket)
 {
     public IReadOnlyList<NodeId> Clients { get; init => field = value ?? []; } = [];
+
+    /// <summary>The server has taken over from a lost one, whose node may have locks although it is no longer a client.</summary>
+    public bool FollowsLoss { get; init; }
 }
 
 /// <summary>A folder that this node mounts.</summary>
 /// <param name="Socket">The mount's client connects there.</param>
 /// <param name="Address">That of the primary's relay; null: it is not known.</param>
-internal sealed record MountedFolder(string Id, string Socket, NodeId Primary, string? Address);
+internal sealed record MountedFolder(string Id, string Socket, NodeId Primary, string? Address)
+{
+    public string Volume { get; init; } = "";
+    public string MountPoint { get; init; } = "";
+
+    /// <summary>The cgroup above those of the node's containers and of the client.</summary>
+    public string InstanceGroup { get; init; } = "";
+}
 
 /// <summary>The reply to a <see cref="RelayConfig"/>.</summary>
 /// <param name="ListenError">The reason why other nodes cannot connect; null: they can, or no folder is served.</param>
@@ -36,7 +46,17 @@ internal sealed record RelayStatus(string? ListenError)
 
 /// <summary>The connection of a mount to its server.</summary>
 /// <param name="Error">The reason why the last attempt to connect has failed.</param>
-internal sealed record MountStatus(string Id, bool IsConnected, string? Error);
+internal sealed record MountStatus(string Id, bool IsConnected, string? Error)
+{
+    /// <summary>The relay has killed the client for that.</summary>
+    public bool HasClientHung { get; init; }
+
+    /// <summary>The time for which the server has replied to none of the open calls.</summary>
+    public int StalledSeconds { get; init; }
+
+    /// <summary>The containers that the relay has killed since the last status, because they had lost a lock.</summary>
+    public IReadOnlyList<string> EndedHolders { get; init => field = value ?? []; } = [];
+}
 
 /// <summary>A connection to the relay's socket has one message in each direction, which ends with the stream.</summary>
 [JsonTypes(typeof(RelayConfig), typeof(RelayStatus))]

@@ -8,10 +8,14 @@ namespace Orchestrator.Worker.Volumes.SharedFolders.Relay;
 /// <summary>
 /// The connection between two relays. The client sends a frame with the folder's id, and the server one with a refusal or without text.
 /// After that the client's bytes are the mount's own. The server's stay in frames, so that an empty one can announce its stop.
+/// A client that has reclaimed its locks says so on a second connection, and gets a frame when the grace period has ended.
 /// </summary>
 internal static class RelaySockets
 {
     internal const int HeaderBytes = sizeof(int), MaxFrameBytes = 64 << 10;
+
+    /// <summary>Precedes the folder's id on the second connection.</summary>
+    internal const string Reclaimed = "reclaimed ";
 
     private const int Tcp = 6, UserTimeout = 18;
     private const int IdleSeconds = 10, ProbeSeconds = 5, Probes = 3;
@@ -32,7 +36,7 @@ internal static class RelaySockets
         return listener;
     }
 
-    /// <summary>A node that has vanished loses its connection, and so its locks, after the last probe.</summary>
+    /// <summary>A node that has vanished loses its connection after the last probe.</summary>
     internal static NetworkStream Open(Socket tcp)
     {
         tcp.NoDelay = true;

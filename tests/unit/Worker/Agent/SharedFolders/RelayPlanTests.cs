@@ -28,10 +28,11 @@ public sealed class RelayPlanTests
     [InlineData("primary", "127.0.0.1:2382")]
     [InlineData("client", "[2001:db8::1]:2392")]
     public void A_mount_leads_to_the_port_beside_the_primarys_cluster_port(string node, string address) =>
-        Assert.Equal(address, Assert.Single(RelayPlan.ListMounted([Role(new(node))], Listen, Paths)).Address);
+        Assert.Equal(address, Assert.Single(RelayPlan.ListMounted([Role(new(node))], Listen, Paths, "/orch")).Address);
 
     [Fact]
-    public void A_standby_without_a_task_mounts_nothing() => Assert.Empty(RelayPlan.ListMounted([Role(Standby)], Listen, Paths));
+    public void A_standby_without_a_task_mounts_nothing() =>
+        Assert.Empty(RelayPlan.ListMounted([Role(Standby)], Listen, Paths, "/orch"));
 
     private static VolumeRole Role(NodeId node) => new(node, new()
     {
