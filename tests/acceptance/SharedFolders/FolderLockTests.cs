@@ -55,7 +55,10 @@ public sealed class FolderLockTests
         var holder = await HoldLockAsync(lab, node);
         await lab.Inside("switch").EventuallyAsync($"sh -c 'find {lab.Folder}/hosts/*/data/volumes -name {holder} | wc -l'", "^2$");
 
-        await (fault.EndsWith("relay", StringComparison.Ordinal) ? SignalAsync(lab, node, "KILL", " share-relay --socket") : lab.CutAsync(node));
+        if (fault.EndsWith("relay", StringComparison.Ordinal))
+            await SignalAsync(lab, node, "KILL", " share-relay --socket");
+        else
+            await lab.CutAsync(node);
 
         await lab.Inside(waiter).EventuallyAsync($"flock -w 5 {Mount}/lock true");
         await lab.Inside(node).RunAsync("sh -c '! pgrep -x flock'");

@@ -25,8 +25,9 @@ internal static class FolderMoveBench
             [.. folders.Select(folder => $"{folder.Name}: {{x-orch: {{data: shared}}}}")]);
         for (var round = 0; round < rounds; round++)
         {
+            var target = round % 2 == 0 ? Client : Primary;
             foreach (var (name, _, pauses) in folders)
-                pauses.Add(await app.TimeAsync("pause", MountPoint(name), "orch", "volume", "move", $"app_{name}", round % 2 == 0 ? Client : Primary));
+                pauses.Add(await app.TimeAsync("pause", MountPoint(name), "orch", "volume", "move", $"app_{name}", target));
         }
 
         BenchReport.Print("the longest call during a move", $"{files} files", folders[0].Pauses, "1 file", folders[1].Pauses, "ms");

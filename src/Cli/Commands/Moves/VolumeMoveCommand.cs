@@ -10,7 +10,7 @@ using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Cli.Commands.Moves;
 
-/// <summary><c>orch volume move</c>: asks the leader for a move, and follows it until the target has the data in place, or serves it.</summary>
+/// <summary><c>orch volume move</c>: asks the leader for a move, and follows it until tasks can use the data on the target.</summary>
 internal static class VolumeMoveCommand
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);

@@ -24,7 +24,7 @@ internal static class VolumeFollower
         Invocation call, VolumeOverview begun, string work, string done, CancellationToken stop)
     {
         var (name, epoch) = (begun.Volume.Name, RequestedEpoch(begun.Volume));
-        if (await UntilAsync(call, begun, seen => seen.Reset is null && (seen.Epoch != epoch || HasResult(seen)), work, stop) is not { } ended)
+        if (await UntilAsync(call, begun, HasEnded, work, stop) is not { } ended)
             return null;
         if (ended.Volume.Epoch < epoch || (ended.Volume.Epoch > epoch && ended.Volume.Origin.Kind != VolumeOriginKind.Move))
             throw new CommandException($"the {work} of volume {name} was replaced by another change: see \"orch volume inspect\"");
@@ -34,6 +34,8 @@ internal static class VolumeFollower
             throw new CommandException($"volume {name} is {done}, but {unserved}");
         await call.Shell.Out.WriteLineAsync($"Volume {name} is {done}.");
         return ended;
+
+        bool HasEnded(OwnedVolume seen) => seen.Reset is null && (seen.Epoch != epoch || HasResult(seen));
 
         static bool HasResult(OwnedVolume seen) =>
             seen is { IsActive: true, Status.IsServerStarting: false } || (seen.Status.Error ?? seen.Status.ServerError) is not null;

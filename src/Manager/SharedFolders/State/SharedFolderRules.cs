@@ -24,7 +24,8 @@ internal static class SharedFolderRules
     /// <summary>The live tasks that may write the volume as a shared folder, on any node.</summary>
     internal static IEnumerable<ServiceTask> ListWriters(ClusterState state, OwnedVolume volume) =>
         ListTasks(state, volume.Name, volume.Share?.Services ?? [])
-            .Where(task => task.IsLive && SharedFolderMounts.Mounts(task.Spec).Any(mount => mount.Source == volume.Name && !mount.ReadOnly));
+            .Where(task => task.IsLive)
+            .Where(task => SharedFolderMounts.Mounts(task.Spec).Any(mount => mount.Source == volume.Name && !mount.ReadOnly));
 
     /// <summary>The records of the task's shared folders, as far as they exist.</summary>
     internal static IEnumerable<OwnedVolume> MountedBy(ClusterState state, ServiceTask task) => SharedFolderMounts.AreMountedBy(task.Spec)

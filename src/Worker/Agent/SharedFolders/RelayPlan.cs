@@ -4,6 +4,7 @@ using Orchestrator.Shared.SharedFolders;
 using Orchestrator.Worker.Agent.Volumes;
 using Orchestrator.Worker.Volumes.SharedFolders;
 using Orchestrator.Worker.Volumes.SharedFolders.Relay;
+using Orchestrator.Worker.Volumes.SharedFolders.Relay.Sessions;
 
 namespace Orchestrator.Worker.Agent.SharedFolders;
 
@@ -16,14 +17,15 @@ internal static class RelayPlan
     internal static IPEndPoint PortBeside(IPEndPoint cluster) => new(cluster.Address, cluster.Port + SharedFolderMounts.PortOffset);
 
     /// <param name="serving">The volumes whose server takes clients.</param>
-    internal static List<ServedFolder> ListServed(IEnumerable<VolumeRole> roles, IReadOnlySet<string> serving, SharePaths paths) =>
+    internal static List<ServedFolder> ListServed(
+        IEnumerable<VolumeRole> roles, IReadOnlySet<string> serving, SharePaths paths, DateTimeOffset now) =>
     [
         .. from role in roles
            where role is { IsPrimary: true, Record.Share: not null } && serving.Contains(role.Record.Name)
            select new ServedFolder(role.Record.Id, paths.ServerSocket(role.Record.Name))
            {
                Clients = [role.Node, .. role.Record.Share!.Clients],
-               FollowsLoss = role.Record.Origin.Kind is not (VolumeOriginKind.Existing or VolumeOriginKind.Move or VolumeOriginKind.Restore),
+               FollowsLoss = IsJustTakenOver(role.Record, now),
            },
     ];
 
@@ -39,6 +41,10 @@ internal static class RelayPlan
                Volume = role.Record.Name, MountPoint = paths.MountPoint(role.Record.Name), InstanceGroup = instanceGroup,
            },
     ];
+
+    /// <summary>The lost primary's holders of locks have ended when a grace period has passed since the takeover.</summary>
+    private static bool IsJustTakenOver(OwnedVolume record, DateTimeOffset now) =>
+        record.Origin.Kind == VolumeOriginKind.Failover && !(record.IsActive && now - record.Status.TakenOverAt >= LockLease.ServerWait);
 
     private static IPEndPoint ToSelf(IPEndPoint listen) =>
         listen.Address.Equals(IPAddress.Any) || listen.Address.Equals(IPAddress.IPv6Any) ? new(IPAddress.Loopback, listen.Port) : listen;

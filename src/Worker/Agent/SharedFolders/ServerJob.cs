@@ -21,10 +21,15 @@ internal sealed class ServerJob(ActiveVolume volume, SharedFolderAgent agent)
 
     private static readonly Backoff Retry = new() { First = TimeSpan.FromMilliseconds(100), Max = TimeSpan.FromSeconds(10) };
 
+    /// <summary>Each repair holds the calls, and an index may stay incomplete, as with a file that has no room for its id.</summary>
+    private static readonly Backoff RepairPause = new() { First = TimeSpan.FromSeconds(10), Max = TimeSpan.FromHours(1) };
+
     private readonly VolumeServices services = volume.Context.Services;
     private readonly string name = volume.Context.Name;
     private readonly FolderServers servers = agent.Host.Servers;
     private readonly ServerWatch watch = new(volume, agent);
+    private TimeSpan nextRepair;
+    private int repairs;
 
     private string ConditionSubject => $"{name} (server)";
 
@@ -41,7 +46,7 @@ internal sealed class ServerJob(ActiveVolume volume, SharedFolderAgent agent)
         var (record, index) = (volume.Role.Record, new GfidIndex(volume.DataFolder));
         if (record is { Share: not null, Reset: null })
         {
-            await ServeAsync(stop);
+            await KeepServedAsync(stop);
             return;
         }
 
@@ -53,6 +58,21 @@ internal sealed class ServerJob(ActiveVolume volume, SharedFolderAgent agent)
         volume.Report(status => status with { IsServerStopped = record.Share is not null });
         if (record.Share is null)
             await index.RemoveAsync(stop);
+    }
+
+    private async Task KeepServedAsync(CancellationToken stop)
+    {
+        using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        var watching = services.Work.UntilDoneAsync("watching a shared folder's server", () => watch.RunAsync(ends.Token), ends.Token);
+        try
+        {
+            await ServeAsync(stop);
+        }
+        finally
+        {
+            await ends.CancelAsync();
+            await watching.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        }
     }
 
     private async Task ServeAsync(CancellationToken stop)
@@ -93,16 +113,16 @@ internal sealed class ServerJob(ActiveVolume volume, SharedFolderAgent agent)
     {
         try
         {
-            var running = await servers.FindAsync(name, stop);
-            if (running is not null && !watch.IsHung(running))
+            if (await servers.FindAsync(name, stop) is { } running && !watch.HasKilled)
             {
+                watch.Follow(running);
                 await KeepIndexRightAsync(stop);
                 return null;
             }
 
-            var ended = running is not null ? "it did not reply to a call"
-                : servers.Has(name) ? await servers.ReadLastErrorAsync(name, stop)
-                : null;
+            var ended = watch.HasKilled ? "it did not reply to a call, and was killed" : null;
+            ended ??= servers.Has(name) ? await servers.ReadLastErrorAsync(name, stop) : null;
+            watch.Follow(null);
             if (ended is not null)
                 services.Log.VolumeJobFailed(name, "its server", ended);
 
@@ -110,7 +130,10 @@ internal sealed class ServerJob(ActiveVolume volume, SharedFolderAgent agent)
             while (volume.IsComparing || (volume.Role.NeedsLease && !volume.HoldsLease))
                 await Task.Delay(AdmissionInterval, services.Time, stop);
             await FillFromHostAsync();
+            var mayMissWrites = (await ListOtherWritersAsync(stop)).Exists(writer => writer is null || !agent.UsesMount(writer, name));
             await agent.StartServerAsync(name, stop);
+            if (mayMissWrites)
+                servers.AdmitDirectWriter(name);
             await KeepIndexRightAsync(stop);
             return ended is null ? null : $"the server of the shared folder {name} has ended, and was started again: {ended}";
         }
@@ -123,8 +146,7 @@ internal sealed class ServerJob(ActiveVolume volume, SharedFolderAgent agent)
     /// <summary>Keeps other writers from the data. When the last of them has gone, the next server's start repairs the index.</summary>
     private async Task KeepIndexRightAsync(CancellationToken stop)
     {
-        var writers = (await volume.Context.Containers.ListWritersAsync(stop)).Where(id => id != SharePaths.ServerId(name))
-            .Select(services.Containers.TryFind).ToList();
+        var writers = await ListOtherWritersAsync(stop);
         var running = writers.OfType<ContainerSnapshot>().Where(writer => writer is { IsRunning: true, State.Pid: > 0 }).ToList();
         if (running.Exists(writer => !agent.UsesMount(writer, name)))
             servers.AdmitDirectWriter(name);
@@ -132,9 +154,22 @@ internal sealed class ServerJob(ActiveVolume volume, SharedFolderAgent agent)
             return; // a container that starts, or a copy of files
         else if (!servers.HasStaleIndex(name))
             servers.ExcludeDirectWriters(name);
-        else if (DiskFloor.Fits(FileSystemUsage.Read(volume.DataFolder)))
-            await agent.StopServerAsync(name);
+        else if (services.BootTime() >= nextRepair && DiskFloor.Fits(FileSystemUsage.Read(volume.DataFolder)))
+            await RestartForRepairAsync();
     }
+
+    private Task RestartForRepairAsync()
+    {
+        nextRepair = services.BootTime() + RepairPause.Delay(++repairs, 0);
+        return agent.StopServerAsync(name);
+    }
+
+    /// <summary>Null stands for a copy of files.</summary>
+    private async Task<List<ContainerSnapshot?>> ListOtherWritersAsync(CancellationToken stop) =>
+    [
+        .. (await volume.Context.Containers.ListWritersAsync(stop)).Where(id => id != SharePaths.ServerId(name))
+            .Select(services.Containers.TryFind),
+    ];
 
     private Task FillFromHostAsync() =>
         services.Folders?.FillFromHostAsync(name, (volume.Role.Record.Options ?? new()).Labels, volume.Role.Node.Value)

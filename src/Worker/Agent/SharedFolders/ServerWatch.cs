@@ -5,35 +5,59 @@ using Orchestrator.Worker.Agent.Volumes;
 namespace Orchestrator.Worker.Agent.SharedFolders;
 
 /// <summary>
-/// Notices a server that hangs: it replies to no call of its own node's mount, which is probed every few seconds, although neither a freeze
-/// nor its disk holds it. That takes less time than a client keeps its locks for, so the next server gives them back.
+/// Kills a server that hangs: it replies to no call of its own node's mount, which is probed every few seconds, although neither a freeze
+/// nor its disk holds it. That takes less time than a client keeps its locks for. It does not ask the runtime, which may wait for a launch
+/// that waits for this server.
 /// </summary>
 internal sealed class ServerWatch(ActiveVolume volume, SharedFolderAgent agent)
 {
-    private const int StalledSeconds = 2, HungChecks = 8;
+    private const int StalledSeconds = 2, HungChecks = 8, Sigkill = 9;
 
-    private TimeSpan frozenTime;
-    private int checks;
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
-    /// <summary>Call it each second.</summary>
-    internal bool IsHung(ContainerRecord server)
+    private readonly VolumeServices services = volume.Context.Services;
+    private volatile ContainerRecord? server;
+    private volatile bool hasKilled;
+
+    /// <summary>It has killed the server that it followed last.</summary>
+    internal bool HasKilled => hasKilled;
+
+    /// <param name="next">Null: none runs.</param>
+    internal void Follow(ContainerRecord? next) => (server, hasKilled) = (next, false);
+
+    internal async Task RunAsync(CancellationToken stop)
     {
-        var (store, name, before) = (volume.Context.Services.Store, volume.Context.Name, frozenTime);
-        frozenTime = store.FrozenTime([name]);
-        var wasFrozen = server.Paused || frozenTime != before || store.IsAnyFrozen([name]);
-        var isStalled = agent.StalledSeconds(volume.Role.Record.Id) >= StalledSeconds;
-        checks = isStalled && !wasFrozen && !WaitsForDisk(server.Pid) ? checks + 1 : 0;
-        if (checks < HungChecks)
-            return false;
-        checks = 0;
-        return true;
+        string[] names = [volume.Context.Name];
+        for (var checks = 0; ;)
+        {
+            var frozenBefore = services.Store.FrozenTime(names);
+            await Task.Delay(Interval, services.Time, stop);
+            var wasFrozen = services.Store.FrozenTime(names) != frozenBefore || services.Store.IsAnyFrozen(names);
+            var isStalled = agent.StalledSeconds(volume.Role.Record.Id) >= StalledSeconds;
+            if (!isStalled || wasFrozen || server is not { Paused: false } running || WaitsForDisk(running.Pid))
+            {
+                checks = 0;
+            }
+            else if (++checks == HungChecks)
+            {
+                hasKilled = true;
+                PidFd.Kill(running.Pid, Sigkill);
+            }
+        }
     }
 
     /// <summary>The next server would wait too.</summary>
     private static bool WaitsForDisk(int pid)
     {
         var threads = FormattableString.Invariant($"/proc/{pid}/task");
-        return FileTree.Names(threads)
-            .Any(thread => KernelFile.ReadOrNull($"{threads}/{thread}/status")?.Contains("\nState:\tD", StringComparison.Ordinal) == true);
+        try
+        {
+            return FileTree.Names(threads).Select(thread => KernelFile.ReadOrNull($"{threads}/{thread}/status") ?? "")
+                .Any(status => status.Contains("\nState:\tD", StringComparison.Ordinal));
+        }
+        catch (LinuxException ended) when (ended.Errno is Errno.ENOENT or Errno.ESRCH)
+        {
+            return false;
+        }
     }
 }

@@ -159,17 +159,25 @@ internal sealed class SharedFolderAgent(SharingHost host, VolumeServices service
         using var heldLock = await relayLock.AcquireAsync(stop);
         var roles = listRoles().Where(RelayPlan.Mounts).ToList();
         host.AdmitPort(roles.Exists(role => role.IsPrimary) ? RelayPlan.PortBeside(host.Node!.ClusterPort).Port : null);
+
+        // A relay gets the empty configuration before its end, because it has to end the holders of its locks.
+        var status = roles.Count > 0 || links.Count > 0 ? await SendConfigurationAsync(roles, stop) : new(ListenError: null);
         if (roles.Count == 0)
         {
             host.Relay.Stop();
-            return new(ListenError: null);
+            links = [];
         }
 
+        return status;
+    }
+
+    private async Task<RelayStatus> SendConfigurationAsync(List<VolumeRole> roles, CancellationToken stop)
+    {
         var (own, listen) = (host.Node!.Credentials.Current, RelayPlan.PortBeside(host.Node.ClusterPort));
         var serving = host.Servers.List().Except(stopping.Keys, StringComparer.Ordinal).ToHashSet(StringComparer.Ordinal);
         var config = new RelayConfig(own.SecretPem(), own.RootsPem, listen.ToString())
         {
-            Served = RelayPlan.ListServed(roles, serving, host.Paths),
+            Served = RelayPlan.ListServed(roles, serving, host.Paths, services.Time.GetUtcNow()),
             Mounted = RelayPlan.ListMounted(roles, listen, host.Paths, host.Mounts.InstanceGroup),
         };
         try
@@ -182,6 +190,7 @@ internal sealed class SharedFolderAgent(SharingHost host, VolumeServices service
         }
         catch (IOException failure)
         {
+            links = [];
             return new(failure.Message);
         }
     }

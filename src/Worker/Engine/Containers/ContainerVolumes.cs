@@ -127,7 +127,7 @@ internal sealed class ContainerVolumes(VolumeStore store, ILogger log)
         var source = await store.MountAsync(mount.Name, container.Id, use, mount.NoCopy ? null : Fill(mount, layers));
 
         // A task without the key outlasts the share, as in the update that removes the key.
-        if (container.Config.Labels.ContainsKey(TaskLabels.TaskId))
+        if (!mount.ReadOnly && container.Config.Labels.ContainsKey(TaskLabels.TaskId))
             store.AdmitDirectWriter(mount.Name);
         else if (!mount.ReadOnly && store.OpenForWriter(mount.Name, source) != source)
             return await BindSharedAsync(container, mount, layers);

@@ -273,7 +273,11 @@ internal sealed class FolderVolume(string name, VolumeStore store, FileImages im
     {
         if (store.FindSharedMount(name) is not { } mount)
         {
-            await EditAsync(() => edit(top, Staging));
+            await EditAsync(() =>
+            {
+                FileTree.Delete(Path.Combine(top, SharedStaging)); // a crash may have left it
+                edit(top, Staging);
+            });
             return;
         }
 

@@ -35,7 +35,7 @@ internal sealed class FolderServers(ContainerServices services, SharePaths paths
 
     /// <summary>Null unless it runs. The runtime's list waits for the launches in progress, and those of a folder for its server.</summary>
     internal async Task<ContainerRecord?> FindAsync(string volume, CancellationToken stop) => Has(volume)
-        ? (await services.Runtime.ListAsync(stop)).FirstOrDefault(program => program.Id == SharePaths.ServerId(volume) && program.Exit is null)
+        ? (await services.Runtime.ListAsync(stop)).FirstOrDefault(one => one.Id == SharePaths.ServerId(volume) && one.Exit is null)
         : null;
 
     /// <summary>Only the next start of the server repairs that.</summary>

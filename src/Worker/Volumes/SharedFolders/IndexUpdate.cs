@@ -125,8 +125,8 @@ internal sealed class IndexUpdate(SafeFileHandle handles, SpaceGuard? space, Can
         var (handle, isDirectory) = (PathOf(id), status.Kind == FileKind.Directory);
         if (listed.ContainsKey(id) && FileOps.Status(handles, handle) is { } present)
         {
-            var hasLink = isDirectory && present.Kind == FileKind.Symlink && FileOps.ReadLink($"{FileOps.PathOf(handles)}/{handle}") == link;
-            if (hasLink || present.Inode == status.Inode)
+            var presentLink = present.Kind == FileKind.Symlink ? FileOps.ReadLink($"{FileOps.PathOf(handles)}/{handle}") : null;
+            if (isDirectory ? presentLink == link : present.Inode == status.Inode)
                 return;
             FileOps.RemoveFile(handles, handle);
         }

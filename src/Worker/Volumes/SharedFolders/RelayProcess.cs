@@ -11,8 +11,8 @@ internal sealed class RelayProcess(SharePaths paths, IReadOnlyList<string> self,
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(10);
 
-    /// <summary>Longer than the relay waits for the clients of a folder that it no longer serves.</summary>
-    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(30);
+    /// <summary>Longer than the relay waits for the clients of a folder that it no longer serves. Its locks last longer.</summary>
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(15);
 
     private readonly DetachedChild process = new($"{group}/relay", paths.RelayLog);
 

@@ -77,7 +77,8 @@ public sealed class SharedFolderMoveTests : SharedFolderScene
     public void A_folder_leaves_a_full_disk_only_if_a_writer_keeps_failing(bool fails)
     {
         Cluster.Run(Web(3, Copied));
-        var (standby, full) = (Folder.Standbys.Single(), new NodeCondition { Type = ConditionTypes.DiskFull, Subject = "/data", Since = Now });
+        var standby = Folder.Standbys.Single();
+        var full = new NodeCondition { Type = ConditionTypes.DiskFull, Subject = "/data", Since = Now };
         Cluster.Fault = task => fails && Folder.Primary == Id(1) && task.Status.State == TaskState.Running ? TaskState.Failed : null;
 
         Do(new RegisterNode(Id(1), Scene.NodeOf(1).Description!, "") { At = Now, Conditions = [full] }, seconds: 120);

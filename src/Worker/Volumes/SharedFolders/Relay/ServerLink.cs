@@ -40,8 +40,9 @@ internal sealed class ServerLink(MountedFolder first, CredentialHolder credentia
             }
             catch (Exception failure) when (RelaySockets.IsDisconnect(failure) && !stop.IsCancellationRequested)
             {
-                var isUnreachable = failure is OperationCanceledException or SocketException { SocketErrorCode: SocketError.HostUnreachable };
-                error = isUnreachable ? $"{target.Address} does not respond. If its node is up, a firewall may block that TCP port" : failure.Message;
+                error = failure is OperationCanceledException or SocketException { SocketErrorCode: SocketError.HostUnreachable }
+                    ? $"{target.Address} does not respond. If its node is up, a firewall may block that TCP port"
+                    : failure.Message;
             }
 
             await changed.UntilAsync(() => folder != target, Retry.Delay(attempt, 0), time, stop);

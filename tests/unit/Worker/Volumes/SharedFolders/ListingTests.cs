@@ -73,7 +73,11 @@ public sealed class ListingTests : SessionScene
     private void List(ClientCall call, string order) => Answer(call, content: reply =>
     {
         foreach (var (index, name) in order.Index().Skip((int)call.Record.ReadLong(call.AfterId + sizeof(long))).Take(2))
-            reply.Ints(1).Hyper(0).Hyper(index + 1).Ints(1, 0).Opaque([(byte)name]).Raw(new byte[GlusterRpc.AttributesBytes]).Ints(4, 1, 1, 0);
+        {
+            reply.Ints(1).Hyper(0).Hyper(index + 1).Ints(1, 0).Opaque([(byte)name]);
+            reply.Raw(new byte[GlusterRpc.AttributesBytes]).Ints(4, 1, 1, 0);
+        }
+
         return reply.Ints(0);
     });
 }

@@ -130,6 +130,18 @@ public sealed class LockSessionTests : SessionScene
     }
 
     [Fact]
+    public void The_holder_of_a_deleted_file_goes_on()
+    {
+        OpenAndLock();
+        Stop();
+
+        Reconnect(Errno.ESTALE);
+        Pass(30);
+
+        Assert.Equal((true, 0), (Session.HasReclaimed, Ended.Count));
+    }
+
+    [Fact]
     public void A_wait_during_the_grace_period_can_be_interrupted()
     {
         var file = Open();

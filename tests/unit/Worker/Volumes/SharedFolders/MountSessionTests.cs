@@ -78,6 +78,17 @@ public sealed class MountSessionTests : SessionScene
     }
 
     [Fact]
+    public void A_call_whose_reply_cannot_be_read_fails_with_the_connection()
+    {
+        var open = Call(FileOperation.Open, thread: 1, call => call.Ints(0));
+
+        Assert.Throws<ArgumentOutOfRangeException>(() => Answer(Take()));
+        Session.Disconnect();
+
+        Assert.Equal(Errno.ENOTCONN, ResultOf(open));
+    }
+
+    [Fact]
     public void A_server_is_stalled_by_a_call_without_a_reply_but_not_by_a_wait_for_a_lock()
     {
         var file = Open();

@@ -91,7 +91,7 @@ public abstract class SessionScene
         Session.Disconnect();
     }
 
-    /// <summary>The next server accepts the handshake, and gives each file the descriptor 80. The reclaims stay in <see cref="Sent"/>.</summary>
+    /// <summary>The next server gives each file the descriptor 80. The reclaims stay in <see cref="Sent"/>.</summary>
     private protected void Reconnect(int openErrno = 0)
     {
         Sent.Clear();
@@ -121,6 +121,7 @@ public abstract class SessionScene
     }
 
     /// <summary>The thread's number is also the owner of its locks.</summary>
-    private XdrWriter Begin(int program, int procedure, int thread) => new XdrWriter().Ints(++lastXid, 0, 2, program, 400, procedure, 390040)
+    private XdrWriter Begin(int program, int procedure, int thread) => new XdrWriter()
+        .Ints(++lastXid, 0, 2, program, 400, procedure, 390040)
         .Opaque(new XdrWriter().Ints(thread, 0, 0, 0, 0, 0, 0, 1, 33, sizeof(long)).Hyper(thread).Written).Ints(0, 0);
 }

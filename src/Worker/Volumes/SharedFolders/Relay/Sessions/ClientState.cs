@@ -77,6 +77,8 @@ internal sealed class ClientState(Action<RpcRecord> toClient, Func<int, string?>
     private void Reclaim(OpenFile file, ServerReply opened, ServerConnection server)
     {
         file.Descriptor = opened.HasSucceeded ? opened.Record.ReadLong(opened.ContentAt) : null;
+        if (opened.Errno is Errno.ENOENT or Errno.ESTALE)
+            Locks.RemoveTakenWith(file); // nobody can lock a deleted file, so its holder may go on
         if (file is not { IsLost: false, Descriptor: { } descriptor })
         {
             Lose(file, server);

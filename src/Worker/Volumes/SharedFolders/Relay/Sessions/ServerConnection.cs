@@ -40,12 +40,14 @@ internal sealed class ServerConnection(Action<RpcRecord> send, TimeProvider time
     /// <exception cref="IOException">No call has the reply's number.</exception>
     internal void Receive(ServerReply reply)
     {
-        if (!open.Remove(reply.Record.Xid, out var call))
-            throw new IOException($"the server has replied to call {reply.Record.Xid}, which is not open");
+        var xid = reply.Record.Xid;
+        if (!open.TryGetValue(xid, out var call))
+            throw new IOException($"the server has replied to call {xid}, which is not open");
         HeardAt = Math.Max(HeardAt, call.SentAt);
         if (call.IsWork)
             (working, progressAt) = (working - 1, time.GetTimestamp());
         call.Take(reply);
+        open.Remove(xid); // after a failure it stays open, and ends with the connection
     }
 
     private void Send(RpcRecord record, OpenCall call)
