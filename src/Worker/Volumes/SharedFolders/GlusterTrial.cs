@@ -39,7 +39,9 @@ public sealed class GlusterTrial(TimeProvider time)
                 return known.Result;
         }
 
-        var result = await TryAsync(stop);
+        // A busy host has not lost its ability.
+        if (await TryAsync(stop) is not { } result)
+            return last?.Result ?? new(CanMount: false, "a trial with a folder has not ended");
         last = (DescribeFiles(), result, time.GetTimestamp());
         return result;
     }
@@ -53,10 +55,12 @@ public sealed class GlusterTrial(TimeProvider time)
             mount -t tmpfs tmpfs {Scratch} && cd {Scratch} && mkdir brick {MountPoint} || exit
             printf %s "$1" >server.vol && printf %s "$2" >client.vol
             {Join(GlusterFs.ServerCommand($"{Scratch}/server.vol"))} >&2 &
-            until [ -S {Socket} ]; do kill -0 $! 2>/dev/null && sleep 0.01 || break; done
+            server=$!
+            until [ -S {Socket} ]; do kill -0 $server 2>/dev/null && sleep 0.01 || break; done
             {Join(client)} >&2 &
             until grep -q ' {MountPoint} ' /proc/self/mounts; do kill -0 $! 2>/dev/null && sleep 0.01 || exit 1; done
-            echo works >{MountPoint}/file && grep -q works brick/file && exit
+            until echo works >{MountPoint}/file; do kill -0 $server 2>/dev/null && kill -0 $! && sleep 0.1 || break; done
+            grep -qs works brick/file && exit
             sleep 0.2 && kill -0 $! && exit {OnlyClient}
             """;
 
@@ -69,7 +73,8 @@ public sealed class GlusterTrial(TimeProvider time)
         return string.Join(' ', GlusterFs.Programs.Concat(folders).Select(path => File.GetLastWriteTimeUtc(path).Ticks));
     }
 
-    private async Task<GlusterAbility> TryAsync(CancellationToken stop)
+    /// <summary>Null: it has not ended in time.</summary>
+    private async Task<GlusterAbility?> TryAsync(CancellationToken stop)
     {
         try
         {
@@ -79,7 +84,7 @@ public sealed class GlusterTrial(TimeProvider time)
             var exit = await trial.RunAsync(Timeout, time, stop);
             translators = exit.Output.Trim();
             if (exit.IsTimedOut)
-                return new(CanMount: false, "a trial with a folder has not ended");
+                return null;
             var cause = exit.Errors.Split('\n').FirstOrDefault(line => line.Length > 0) ?? "";
             return new(CanMount: exit.Code is 0 or OnlyClient, exit.Code == 0 ? null : GlusterFs.LastError([cause]));
         }

@@ -59,7 +59,7 @@ public sealed class SharedFolderRefusalTests : SharedFolderScene
         Cluster.Run(Web(1));
         Uninstall(1, 2, 3);
 
-        Assert.Contains("needs GlusterFS, which no node has", Refusal(Web(1, Shared, "other", "files")), StringComparison.Ordinal);
+        Assert.Contains("needs the server of GlusterFS, which no node has", Refusal(Web(1, Shared, "other", "files")), StringComparison.Ordinal);
         Assert.Null(Preflight.Check(Cluster.State, UpdateTo(Web(2))));
     }
 
