@@ -5,10 +5,13 @@ internal static class InstanceRecord
 {
     private const string Name = "cgroup-root";
 
+    /// <summary>A record that is right stays, so that the daemon starts on a full disk.</summary>
     internal static void Write(string dataRoot, string cgroupRoot)
     {
         Directory.CreateDirectory(dataRoot);
-        File.WriteAllText(Path.Combine(dataRoot, Name), cgroupRoot);
+        var path = Path.Combine(dataRoot, Name);
+        if (!File.Exists(path) || File.ReadAllText(path) != cgroupRoot)
+            File.WriteAllText(path, cgroupRoot);
     }
 
     internal static string CgroupRoot(string dataRoot)

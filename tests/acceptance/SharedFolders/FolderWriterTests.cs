@@ -11,7 +11,7 @@ public sealed class FolderWriterTests
     {
         await using var lab = await LabCluster.UpAsync(1);
         using var app = await DeployAsync(lab);
-        var (host, data) = (lab.Inside("host1"), $"{lab.Folder}/hosts/host1/data/volumes/app_uploads/_data");
+        var (host, data) = (lab.Inside("host1"), $"{lab.DataRoot("host1")}/volumes/app_uploads/_data");
         await host.RunAsync($"sh -c 'mkdir {Mount}/export; seq 1000 >{Mount}/export/orders; echo live >{Mount}/settings'");
         Assert.Equal(Mount, await app.Orch.RunAsync("volume inspect --format {{.Mountpoint}} app_uploads"));
 
@@ -64,6 +64,20 @@ public sealed class FolderWriterTests
 
         var found = (await listing).Split('\n');
         Assert.Equal((1000, 1000), (found.Length, found.Distinct(StringComparer.Ordinal).Count()));
+    }
+
+    [Fact]
+    public async Task A_folder_that_has_filled_its_disk_is_served_after_a_reboot_so_that_files_can_be_deleted()
+    {
+        await using var lab = await LabCluster.UpAsync(2, "--managers", "1", "--disk", "host2=200m");
+        await lab.Orch().RunAsync("node update --availability pause host1");
+        using var app = await DeployAsync(lab);
+        await lab.Inside("host2").TryAsync($"sh -c 'cd {Mount}; echo cat >photo; cat /dev/zero >video; seq 500 | xargs -I N cp photo N'");
+
+        await lab.PowerOffAsync("host2");
+        await lab.PowerOnAsync("host2");
+
+        Assert.Equal("cat", await lab.Inside("host2").EventuallyAsync($"sh -c 'cat {Mount}/photo && rm {Mount}/video'"));
     }
 
     [Fact]
