@@ -20,6 +20,9 @@ internal static class MoveTargetPlan
     /// <summary>Shorter, because the service is down.</summary>
     private static readonly TimeSpan StoppedFailureTimeout = TimeSpan.FromSeconds(10);
 
+    /// <summary>The tasks of a shared folder wait in their calls, and lose their locks after 20 s.</summary>
+    private static readonly TimeSpan SharedFailureTimeout = TimeSpan.FromSeconds(3);
+
     /// <summary>A final copy that fails each time must not stop the service again and again.</summary>
     private static readonly TimeSpan FinalRetryDelay = TimeSpan.FromMinutes(10);
 
@@ -55,7 +58,8 @@ internal static class MoveTargetPlan
         if (move.FailingSince is not { } since)
             return VolumeDecision.WaitFor(VolumeWaits.Capacity, move.StalledUntil > now ? move.StalledUntil : null);
 
-        var due = state.CountedFrom(since) + (move.IsStopping ? StoppedFailureTimeout : FailureTimeout);
+        var stoppedTimeout = group.HasSharedFolder ? SharedFailureTimeout : StoppedFailureTimeout;
+        var due = state.CountedFrom(since) + (move.IsStopping ? stoppedTimeout : FailureTimeout);
         if (due > now && (!isUnfit || move.IsRequested))
             return VolumeDecision.WaitFor(VolumeWaits.Capacity, due);
         if (move is { IsRequested: false, LeavesFullDisk: false } && FindOther(choice, move, primaries) is { } other)

@@ -11,14 +11,25 @@ public sealed class FolderLockTests
     {
         await using var lab = await LabCluster.UpAsync(3);
         using var app = await DeployAsync(lab);
-        var client = Checkout.At("tests/acceptance/SharedFolders/Scripts/client.py");
 
-        var reports = await Task.WhenAll(lab.Hosts.Select(host => lab.Inside(host).RunAsync($"python3 {client} interrupt {Mount} 50")));
+        var reports = await Task.WhenAll(lab.Hosts.Select(host => lab.Inside(host).RunAsync($"python3 {Client} interrupt {Mount} 50")));
 
         Assert.Equal((201 * 50, 0), (Sum("interrupted") + Sum("granted"), Sum("wrong")));
         Assert.InRange(Sum("granted"), 25, 201 * 25);
 
         int Sum(string result) => reports.Sum(report => (int)JsonNode.Parse(report)![result]!);
+    }
+
+    [Fact]
+    public async Task The_holder_of_a_lock_reads_what_the_last_one_wrote_while_others_open_the_file()
+    {
+        await using var lab = await LabCluster.UpAsync(2);
+        using var app = await DeployAsync(lab);
+
+        await Task.WhenAll(
+            from host in lab.Hosts from _ in Enumerable.Range(0, 6) select lab.Inside(host).RunAsync($"python3 {Client} count {Mount} 1000"));
+
+        Assert.Equal("12000 12000", await lab.Inside("host1").RunAsync($"sh -c 'echo $(cat {Mount}/flock {Mount}/fcntl)'"));
     }
 
     [Fact]

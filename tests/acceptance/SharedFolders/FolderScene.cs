@@ -7,6 +7,8 @@ internal static class FolderScene
 {
     internal const string Mount = "/run/orch/shares/mounts/app_uploads";
 
+    internal static string Client => Checkout.At("tests/acceptance/SharedFolders/Scripts/client.py");
+
     /// <summary>Each task has the host's programs below <c>/host</c>.</summary>
     internal static async Task<AppFolder> DeployAsync(LabCluster lab, string settings = "")
     {

@@ -19,8 +19,6 @@ public sealed class SharedFolderTests
         }
         """;
 
-    private static string Client => Checkout.At("tests/acceptance/SharedFolders/Scripts/client.py");
-
     [Fact]
     public async Task The_key_spreads_the_replicas_of_a_folder_with_data_and_its_removal_leaves_a_plain_folder()
     {

@@ -32,7 +32,7 @@ internal sealed class MoveSender(ActiveVolume volume)
             {
                 await (move.IsFinal ? SendFinalAsync(move, stop) : SendPreCopyAsync(move, stop));
             }
-            catch (ReplicationException) when (!move.IsFinal && !stop.IsCancellationRequested && volume.Sender.HasFullDisk)
+            catch (ReplicationException failure) when (!move.IsFinal && !stop.IsCancellationRequested && IsForOwnFullDisk(failure))
             {
                 // An instant needs space for its changes, and the final copy needs none.
                 await ReportCopyAsync(progress => progress with { IsCaughtUp = true }, stop);
@@ -47,6 +47,9 @@ internal sealed class MoveSender(ActiveVolume volume)
             await PauseAsync(move, ActiveVolume.CopyRetry.Delay(attempt, 0), stop);
         }
     }
+
+    /// <summary>A target without room would fail the final copy too, after the writers have stopped.</summary>
+    private bool IsForOwnFullDisk(ReplicationException failure) => failure.Needs is null && volume.Sender.HasFullDisk;
 
     /// <summary>A standby's copy has to stay one instant.</summary>
     private CopyKind KindOf(VolumeMove move) =>

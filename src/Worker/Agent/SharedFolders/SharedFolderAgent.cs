@@ -223,6 +223,7 @@ internal sealed class SharedFolderAgent(SharingHost host, VolumeServices service
     {
         var cause = link.HasClientHung ? "it did not reply to a call, and was killed" : host.Mounts.LastError(volume);
         var reason = $"the client of the shared folder {volume} has ended: {cause}";
+        services.Log.VolumeJobFailed(volume, "this node's client", cause);
         mounts = mounts.SetItem(volume, Fault(volume, reason));
         await KillUsersOfMountAsync(volume, reason, stop);
         host.Mounts.Unmount(volume);

@@ -91,7 +91,11 @@ internal sealed class DiskUsageApi(EngineDependencies parts)
                let volume = used.Volume
                where name is not null || DataVolumes.IsListed(volume.Labels)
                where string.IsNullOrEmpty(name) || volume.Name == name || VolumeCopyNames.FindOriginal(volume) == name
-               select volume with { UsageData = new(measures ? TreeSize.Measure(volume.Mountpoint, request.Stop) : -1, used.Count) },
+               select volume with
+               {
+                   Mountpoint = parts.Volumes.FindSharedMount(volume.Name) ?? volume.Mountpoint,
+                   UsageData = new(measures ? TreeSize.Measure(volume.Mountpoint, request.Stop) : -1, used.Count),
+               },
         ];
     }
 }

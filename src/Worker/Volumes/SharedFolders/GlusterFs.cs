@@ -18,9 +18,6 @@ public static class GlusterFs
     /// <summary>The translator that fails the client's interrupts, and logs each as an error.</summary>
     private const string Interrupts = "interrupts";
 
-    /// <summary>The longest time for which a client uses what it has cached.</summary>
-    internal static TimeSpan CacheTime => TimeSpan.FromSeconds(1);
-
     /// <summary>The host has both programs. <see cref="GlusterTrial"/> finds out whether they work.</summary>
     public static bool IsInstalled => Programs.Count == 2;
 
@@ -38,6 +35,7 @@ public static class GlusterFs
         "--direct-io-mode=on", "--fopen-keep-cache=off", "--lru-limit=8192", mountPoint,
     ];
 
+    /// <summary>The upcalls are for the clients that 0.15.0 has started, which have caches.</summary>
     internal static string ServerSettings(string brick, string socket, string export = Export) => $"""
         volume posix
           type storage/posix
@@ -76,9 +74,8 @@ public static class GlusterFs
         """;
 
     /// <summary>
-    /// One event thread keeps an invalidation ahead of the replies that follow it, such as that to a lock. The server sends none for a file
-    /// that a rename replaces, so the translator "names" makes each lookup ask for an attribute that the cache cannot have.
-    /// The client's own interrupt of a lock is an fgetxattr, for whose reply that thread would wait. So it fails at once.
+    /// The client has no cache. Its own interrupt of a lock is an fgetxattr, for whose reply the event thread would wait, so that fails at
+    /// once.
     /// </summary>
     internal static string ClientSettings(string socket) => $"""
         volume client
@@ -92,39 +89,19 @@ public static class GlusterFs
           option strict-locks on
           option event-threads 1
         end-volume
-        volume contents
-          type performance/quick-read
-          option cache-size 4MB
-          option cache-timeout {CacheTime.TotalSeconds}
-          option quick-read-cache-invalidation on
-          option ctime-invalidation on
-          subvolumes client
-        end-volume
-        volume attributes
-          type performance/md-cache
-          option md-cache-timeout {CacheTime.TotalSeconds}
-          option cache-invalidation on
-          subvolumes contents
-        end-volume
-        volume names
-          type performance/md-cache
-          option md-cache-timeout 0
-          option xattr-cache-list user.orch.uncached
-          subvolumes attributes
-        end-volume
         volume {Interrupts}
           type debug/error-gen
           option enable fgetxattr
           option failure 100
-          subvolumes names
+          subvolumes client
         end-volume
 
         """;
 
     /// <summary>The message of the last line of a log, without its time, so that a condition with it stays the same.</summary>
     internal static string LastError(IEnumerable<string> log) => log.LastOrDefault(IsError) is { } line
-        ? line[(line.IndexOf("] ", StringComparison.Ordinal) + 1)..].Trim()
-        : "it gave no reason";
+        ? $"it has logged: {line[(line.IndexOf("] ", StringComparison.Ordinal) + 1)..].Trim()}"
+        : "it has ended without a message";
 
     private static bool IsError(string line) => line.Trim().Length > 0 && !line.Contains($"-{Interrupts}: ", StringComparison.Ordinal);
 

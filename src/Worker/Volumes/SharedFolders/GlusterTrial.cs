@@ -86,7 +86,8 @@ public sealed class GlusterTrial(TimeProvider time)
             if (exit.IsTimedOut)
                 return null;
             var cause = exit.Errors.Split('\n').FirstOrDefault(line => line.Length > 0) ?? "";
-            return new(CanMount: exit.Code is 0 or OnlyClient, exit.Code == 0 ? null : GlusterFs.LastError([cause]));
+            var error = exit.Code == 0 ? null : $"its {(exit.Code == OnlyClient ? "server" : "client")} fails: {GlusterFs.LastError([cause])}";
+            return new(CanMount: exit.Code is 0 or OnlyClient, error);
         }
         catch (IOException failure)
         {

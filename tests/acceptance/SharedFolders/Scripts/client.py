@@ -44,8 +44,10 @@ def count(folder, rounds):
 
 
 def increment(descriptor):
-    """Keeps the file's size, so that only its content shows the change."""
-    os.pwrite(descriptor, b"%8d" % (int(os.pread(descriptor, 8, 0) or 0) + 1), 0)
+    """As PHP does with a session: it reads as much as the file's size says, and empties the file before it writes."""
+    number = int(os.pread(descriptor, os.fstat(descriptor).st_size, 0) or 0)
+    os.ftruncate(descriptor, 0)
+    os.pwrite(descriptor, b"%8d" % (number + 1), 0)
 
 
 def interrupt(folder, rounds):

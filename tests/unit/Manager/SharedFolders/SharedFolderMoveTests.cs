@@ -87,6 +87,24 @@ public sealed class SharedFolderMoveTests : SharedFolderScene
     }
 
     [Fact]
+    public void A_final_copy_that_fails_gives_the_server_back_before_the_locks_end()
+    {
+        Cluster.Run(Web(3));
+        Do(new MoveVolume("uploads", Id(3), 0) { At = Now }, seconds: 0);
+        var failed = new MoveProgress { Number = Folder.Move!.Number, IsCaughtUp = true };
+        Cluster.Scene.Report(Folder, Folder.Status with { Move = failed });
+        Cluster.Pass(0);
+        Assert.True(Folder.Move!.IsFinal);
+
+        Cluster.Scene.Report(Folder, Folder.Status with { Move = failed with { Error = "no space" } });
+        Cluster.Pass(0);
+        Cluster.Scene.Advance(3);
+        Cluster.Pass(0);
+
+        Assert.Equal((Id(1), false), (Folder.Primary, Folder.Move!.IsFinal));
+    }
+
+    [Fact]
     public void Without_a_standby_new_tasks_wait_for_the_lost_primary()
     {
         Cluster.Run(Web(3));

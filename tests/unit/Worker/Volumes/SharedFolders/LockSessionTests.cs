@@ -46,7 +46,7 @@ public sealed class LockSessionTests : SessionScene
     }
 
     [Fact]
-    public void The_next_server_gets_the_ranges_that_are_held_and_the_waits_only_after_its_grace_period_and_the_caches_end()
+    public void The_next_server_gets_the_ranges_that_are_held_and_the_waits_only_after_its_grace_period()
     {
         var file = OpenAndLock();
         Lock(file, type: LockType.Unlock, start: 10, length: 5);
@@ -61,9 +61,9 @@ public sealed class LockSessionTests : SessionScene
         Assert.False(Session.HasReclaimed);
         Answer(Take());
         Assert.True(Session.HasReclaimed);
-        Session.EndGrace();
-        Assert.Empty(Sent);
         Pass(60);
+        Assert.Empty(Sent);
+        Session.EndGrace();
 
         Assert.Equal(2, Assert.Single(Sent).Lock.Owner);
         Assert.Empty(Ended);
@@ -129,16 +129,18 @@ public sealed class LockSessionTests : SessionScene
         Assert.Equal(("c1", true), (Assert.Single(Ended), Session.HasReclaimed));
     }
 
-    [Fact]
-    public void The_holder_of_a_deleted_file_goes_on()
+    [Theory]
+    [InlineData(0, 0)]
+    [InlineData(1, 1)]
+    public void The_holder_of_a_deleted_file_goes_on_but_not_that_of_a_file_that_a_restore_takes_away(int links, int ended)
     {
         OpenAndLock();
-        Stop();
+        Stop(links);
 
         Reconnect(Errno.ESTALE);
         Pass(30);
 
-        Assert.Equal((true, 0), (Session.HasReclaimed, Ended.Count));
+        Assert.Equal((true, ended), (Session.HasReclaimed, Ended.Count));
     }
 
     [Fact]

@@ -85,9 +85,12 @@ public abstract class SessionScene
         return file;
     }
 
-    private protected void Stop()
+    /// <param name="links">Those of each locked file.</param>
+    private protected void Stop(int links = 1)
     {
         Session.AnnounceStop();
+        foreach (var status in Sent.FindAll(call => call.Operation == FileOperation.Fstat))
+            Answer(status, content: reply => reply.Raw(new byte[GlusterRpc.LinksAt]).Ints(links));
         Session.Disconnect();
     }
 

@@ -30,6 +30,9 @@ internal static class GlusterRpc
     internal const int FileProgram = 1298437, HandshakeProgram = 14398633, DumpProgram = 123451501, PingProcedure = 2;
     internal const int IdBytes = 16, AttributesBytes = 148;
 
+    /// <summary>The position of the number of links in a file's attributes.</summary>
+    internal const int LinksAt = 128;
+
     private const int FileVersion = 400, DumpVersion = 1, RpcVersion = 2, CredentialFlavor = 390040;
 
     /// <summary>After its result, a reply has attributes and dictionaries. Zeros are valid for all, and no reply has so many.</summary>
@@ -66,6 +69,9 @@ internal static class GlusterRpc
 
     internal static RpcRecord Release(Guid file, long descriptor) =>
         Begin(FileOperation.Release).Id(file).Hyper(descriptor).Ints(NoDictionary).ToRecord();
+
+    internal static RpcRecord Status(Guid file, long descriptor) =>
+        Begin(FileOperation.Fstat).Id(file).Hyper(descriptor).Ints(NoDictionary).ToRecord();
 
     /// <summary>Takes the lock if it is free.</summary>
     internal static RpcRecord Reclaim(Guid file, long descriptor, LockRequest held) => Begin(FileOperation.Lock, held.Pid, held.Owner)

@@ -5,15 +5,11 @@ internal readonly record struct ServerReply(RpcRecord Record)
 {
     private const int StatusAt = 12, VerifierAt = 20;
 
-    internal bool HasSucceeded => IsAccepted && Record.ReadInt(ResultAt) >= 0;
-
-    /// <summary>0 unless the operation has failed.</summary>
-    internal int Errno => IsAccepted && !HasSucceeded ? Record.ReadInt(ResultAt + sizeof(int)) : 0;
+    internal bool HasSucceeded =>
+        Record.ReadInt(StatusAt) == 0 && Record.ReadInt(ResultAt - sizeof(int)) == 0 && Record.ReadInt(ResultAt) >= 0;
 
     internal int ResultAt => Record.SkipOpaque(VerifierAt) + sizeof(int);
 
     /// <summary>The position of what follows the dictionary.</summary>
     internal int ContentAt => GlusterRpc.SkipDictionary(Record, ResultAt + (2 * sizeof(int)));
-
-    private bool IsAccepted => Record.ReadInt(StatusAt) == 0 && Record.ReadInt(ResultAt - sizeof(int)) == 0;
 }

@@ -47,6 +47,22 @@ internal sealed class ClientState(Action<RpcRecord> toClient, Func<int, string?>
         Reply(call, call.Closes ? 0 : errno);
     }
 
+    /// <summary>
+    /// The next server lacks the files that programs have deleted, and their holders may go on. If a restore takes a file away, another
+    /// program would create it again, and get a second lock.
+    /// </summary>
+    internal void FindDeleted(ServerConnection server)
+    {
+        foreach (var file in Locks.All.Select(held => held.File).Distinct())
+        {
+            if (file.Descriptor is { } descriptor)
+                server.Call(GlusterRpc.Status(file.Id, descriptor), origin: null, reply => file.IsDeleted = HasNoName(reply));
+        }
+
+        static bool HasNoName(ServerReply status) =>
+            !status.HasSucceeded || status.Record.ReadInt(status.ContentAt + GlusterRpc.LinksAt) == 0;
+    }
+
     internal void ForgetServer()
     {
         foreach (var file in files.Values)
@@ -77,8 +93,8 @@ internal sealed class ClientState(Action<RpcRecord> toClient, Func<int, string?>
     private void Reclaim(OpenFile file, ServerReply opened, ServerConnection server)
     {
         file.Descriptor = opened.HasSucceeded ? opened.Record.ReadLong(opened.ContentAt) : null;
-        if (opened.Errno is Errno.ENOENT or Errno.ESTALE)
-            Locks.RemoveTakenWith(file); // nobody can lock a deleted file, so its holder may go on
+        if (!opened.HasSucceeded && file.IsDeleted)
+            Locks.RemoveTakenWith(file);
         if (file is not { IsLost: false, Descriptor: { } descriptor })
         {
             Lose(file, server);

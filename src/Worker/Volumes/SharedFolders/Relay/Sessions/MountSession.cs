@@ -28,8 +28,8 @@ internal sealed class MountSession
     private List<ClientCall> waiting = [];
     private ServerConnection? server;
     private Phase phase;
-    private long? pausedAt, disconnectedAt;
-    private bool isGraceOver, mayLock;
+    private long? pausedAt;
+    private bool isGraceOver;
 
     internal MountSession(Action<RpcRecord> toClient, Callers callers, TimeProvider time)
     {
@@ -84,7 +84,7 @@ internal sealed class MountSession
     {
         lock (guard)
         {
-            if (record.IsCall) // it invalidates the client's cache, and gets no reply
+            if (record.IsCall) // an upcall, which gets no reply
             {
                 toClient(record);
                 return;
@@ -114,22 +114,24 @@ internal sealed class MountSession
     internal void EndGrace() => Change(() =>
     {
         isGraceOver = true;
-        AdmitLocks();
+        RouteWaiting();
     });
 
     /// <summary>New calls wait for the next server.</summary>
     internal void AnnounceStop() => Change(() =>
     {
         server!.IsStopping = true;
-        if (phase == Phase.Open)
-            pausedAt ??= time.GetTimestamp();
+        if (phase != Phase.Open)
+            return;
+        pausedAt ??= time.GetTimestamp();
+        state.FindDeleted(server);
     });
 
     /// <summary>An open call may or may not have been carried out, so it fails. A request for a lock ends with its connection.</summary>
     internal void Disconnect() => Change(() =>
     {
         var open = server?.ClientCalls.ToLookup(call => call.AsksForLock || call.IsConnecting);
-        (server, phase, isGraceOver, mayLock, disconnectedAt) = (null, Phase.Away, false, false, time.GetTimestamp());
+        (server, phase, isGraceOver) = (null, Phase.Away, false);
         interrupting.Clear();
         state.ForgetServer();
         foreach (var call in open?[false] ?? [])
@@ -150,14 +152,13 @@ internal sealed class MountSession
         foreach (var wait in ListLockWaits().Where(call => callers.StateOf(call.Thread) != CallerState.Waiting).ToList())
             Interrupt(wait);
         waiting.RemoveAll(TryInterruptWaiting);
-        AdmitLocks();
         RouteWaiting();
     });
 
     private void Route(ClientCall call)
     {
         var isServed = phase == Phase.Open && !server!.IsStopping;
-        var waitsForGrace = call.AsksForLock && (!mayLock || interrupting.Contains(call.Thread));
+        var waitsForGrace = call.AsksForLock && (!isGraceOver || interrupting.Contains(call.Thread));
         var waitsForServer = !call.Closes && (call.IsConnecting || IsPaused);
         if (call.IsPing)
             state.Reply(call, errno: 0);
@@ -194,16 +195,6 @@ internal sealed class MountSession
             pausedAt = null;
         RouteWaiting();
         Changed.NotifyAll();
-    }
-
-    /// <summary>A new server does not invalidate what the client has cached before, so the holder of a lock could read old data.</summary>
-    private void AdmitLocks()
-    {
-        var hasOldCache = disconnectedAt is { } since && time.GetElapsedTime(since) < GlusterFs.CacheTime;
-        if (mayLock || !isGraceOver || hasOldCache)
-            return;
-        mayLock = true;
-        RouteWaiting();
     }
 
     private IEnumerable<ClientCall> ListLockWaits() => server?.ClientCalls.Where(call => call.WaitsForLock) ?? [];

@@ -14,6 +14,9 @@ internal sealed class OpenFile(Guid id, int flags, Listing? listing)
     /// <summary>Its descriptor at the present server; null: it is not open there.</summary>
     internal long? Descriptor { get; set; }
 
+    /// <summary>It had no name when its server stopped.</summary>
+    internal bool IsDeleted { get; set; }
+
     /// <summary>The file or one of its locks is gone. Every further call with it fails, so that its holder writes nothing.</summary>
     internal bool IsLost { get; set; }
 }
