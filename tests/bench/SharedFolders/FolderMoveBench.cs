@@ -20,9 +20,10 @@ internal static class FolderMoveBench
             Fill(Path.Combine(lab.Data(Primary), "volumes", $"app_{name}", "_data"), count);
         }
 
+        const string keys = $"{Idle}, volumes: [many:/many, one:/one]";
         await app.DeployAsync(
-            [$"web: {{ {Idle}, volumes: [many:/many, one:/one], deploy: {{mode: global}} }}"],
-            [.. folders.Select(folder => $"{folder.Name}: {{x-orch: {{data: shared}}}}")]);
+            [Service("first", Primary, keys)], [.. folders.Select(folder => $"{folder.Name}: {{x-orch: {{data: shared}}}}")]);
+        await app.DeployAsync([Service("second", Client, keys)]);
         for (var round = 0; round < rounds; round++)
         {
             var target = round % 2 == 0 ? Client : Primary;

@@ -31,7 +31,7 @@ public sealed class HostFindingsTests
             .Where(f => f.Level != FindingLevel.Good).ToList();
         Assert.Equal(["bridge", "cgroups", "namespaces", "nftables", "overlayfs", "seccomp", "socket lists", "system calls", "veth"],
             Subjects(failed, FindingLevel.Missing));
-        Assert.Equal(["AppArmor", "IPsec", "WireGuard", "bridge rules", "user namespaces", "vxlan"],
+        Assert.Equal(["AppArmor", "GlusterFS", "IPsec", "WireGuard", "bridge rules", "user namespaces", "vxlan"],
             Subjects(failed, FindingLevel.Limited));
         Assert.All(failed, f => Assert.Equal(("refused", true), (f.Text, f.Advice is not null)));
     }
