@@ -1,9 +1,17 @@
 using Microsoft.Extensions.Logging;
+using Orchestrator.Runtime;
 using Orchestrator.Runtime.Client;
+using Orchestrator.Runtime.Disks;
 using Orchestrator.Runtime.Wire;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Worker.Agent.Stopping;
 using Orchestrator.Worker.Engine;
+using Orchestrator.Worker.Engine.Containers.Cdi;
+using Orchestrator.Worker.Engine.Containers.Logs.Archive;
+using Orchestrator.Worker.Engine.Disks;
+using Orchestrator.Worker.Engine.Events;
+using Orchestrator.Worker.Engine.ManagedPlugins;
+using Orchestrator.Worker.Engine.ProjectFiles;
 
 namespace Orchestrator.Worker;
 
@@ -40,6 +48,35 @@ public sealed partial class WorkerHost
             throw;
         }
     }
+
+    /// <summary>
+    /// As <see cref="StartAsync(WorkerHostOptions, ILoggerFactory, CancellationToken)"/>, with an existing runtime and shim.
+    /// </summary>
+    /// <param name="shimLink">The connection that the runtime and the shim share; the host disposes it.</param>
+    internal static async Task<WorkerHost> StartAsync(
+        WorkerHostOptions options, IRuntime runtime, IShimCaller shim, IAsyncDisposable? shimLink, ILoggerFactory logs,
+        CancellationToken stop)
+    {
+        // The stores make their folders and records again, which a full disk would refuse.
+        Directory.CreateDirectory(options.DataRoot);
+        using var loan = OpenReserve(options).Lend();
+        InstanceRecord.Write(options.DataRoot, HostReader.CgroupRoot(options.CgroupParent, InstanceId.FromDataRoot(options.DataRoot)));
+        var host = new WorkerHost(options, logs, await OpenedResources.OpenAsync(options, shim, logs, stop), runtime, shimLink);
+        try
+        {
+            await host.RecoverAsync(stop);
+        }
+        catch
+        {
+            await host.DisposeAsync();
+            throw;
+        }
+
+        return host;
+    }
+
+    private static RecordReserve OpenReserve(WorkerHostOptions options) =>
+        new(options.DataRoot, Path.Combine(options.DataRoot, "agent", "reserve"));
 
     /// <summary>
     /// Watches container exits. The loop runs again only after the shim was lost; the new shim does not know the names and ports yet.

@@ -73,7 +73,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
         Unreadable = new CorruptRecordStore(CorruptRecordStore.FolderOf(options.DataRoot), logs.CreateLogger<CorruptRecordStore>());
         agentRoot = Path.Combine(options.DataRoot, "agent");
         epoch = new EndpointEpoch(agentRoot);
-        Reserve = new(options.DataRoot, Path.Combine(agentRoot, "reserve"));
+        Reserve = OpenReserve(options);
         Volumes = new VolumeStore(new VolumeStoreOptions
         {
             Root = Path.Combine(options.DataRoot, "volumes"), Time = options.Time, Log = logs.CreateLogger<VolumeStore>(),
@@ -193,29 +193,6 @@ public sealed partial class WorkerHost : IAsyncDisposable
 
     /// <summary>Faults when a loop that owns state has failed. Does not complete otherwise.</summary>
     public Task Failed => loops.Failed;
-
-    /// <summary>
-    /// As <see cref="StartAsync(WorkerHostOptions, ILoggerFactory, CancellationToken)"/>, with an existing runtime and shim.
-    /// </summary>
-    /// <param name="shimLink">The connection that the runtime and the shim share; the host disposes it.</param>
-    internal static async Task<WorkerHost> StartAsync(
-        WorkerHostOptions options, IRuntime runtime, IShimCaller shim, IAsyncDisposable? shimLink, ILoggerFactory logs,
-        CancellationToken stop)
-    {
-        InstanceRecord.Write(options.DataRoot, HostReader.CgroupRoot(options.CgroupParent, InstanceId.FromDataRoot(options.DataRoot)));
-        var host = new WorkerHost(options, logs, await OpenedResources.OpenAsync(options, shim, logs, stop), runtime, shimLink);
-        try
-        {
-            await host.RecoverAsync(stop);
-        }
-        catch
-        {
-            await host.DisposeAsync();
-            throw;
-        }
-
-        return host;
-    }
 
     /// <summary>The names of the plugins that are drivers of networks and answer now.</summary>
     public async Task<IReadOnlyList<string>> NetworkPluginsAsync(CancellationToken stop) =>
@@ -355,6 +332,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
     private ContainerTaskExecutor Executor(ILogger log, TaskImages images) => new(Containers, networks, images, epoch, log)
     {
         NodeHostname = Environment.MachineName, ClusterVolumes = clusterVolumes.Mounts, Reserve = Reserve, DiskQuotas = DiskQuotas,
+        DescribeKill = SharedFolders.DescribeKill,
         Configure = network => HostNetworkList.Configure(network, options.DataRoot, Unreadable),
     };
 

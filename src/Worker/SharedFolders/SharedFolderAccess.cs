@@ -24,6 +24,7 @@ public sealed class SharedFolderAccess
         Host = new(paths, new(services, paths), new(paths, worker.InstanceGroup), new(paths, options.ShimCommand, group, options.Time))
         {
             ListContainers = () => worker.Containers.Snapshots(), AdmitPort = networks.Firewall.UseSharedFolderPort,
+            FindServerError = async () => (await FindAbilityAsync()).Error,
             HoldWriters = new FolderWriters(() => worker.Containers, services.Log).ReconcileAsync,
         };
     }
@@ -37,14 +38,24 @@ public sealed class SharedFolderAccess
     /// <summary>Returns the change that tells the managers what GlusterFS can do here. It keeps a description that says so.</summary>
     internal async Task<Func<NodeDescription, NodeDescription>> TryGlusterFsAsync()
     {
-        using var heldLock = await trying.AcquireAsync(CancellationToken.None);
-        var ability = await trial.FindAsync(CancellationToken.None);
+        var ability = await FindAbilityAsync();
         bool? canMount = ability.CanMount ? true : null, lacksServer = ability is { CanMount: true, Error: not null } ? true : null;
         return node => (node.HasGlusterFs, node.LacksGlusterServer) == (canMount, lacksServer)
             ? node
             : node with { HasGlusterFs = canMount, LacksGlusterServer = lacksServer };
     }
 
+    /// <summary>Null unless the container was killed because of a shared folder.</summary>
+    internal string? DescribeKill(StoredContainer container) => container.Volumes.Where(mount => mount.IsSharedFolder)
+        .Select(mount => new KillReasons(Host.Paths.ClientFolder(mount.Name)).Find(container.Id))
+        .FirstOrDefault(reason => reason is not null) is { } found ? $"its node has killed it, because {found}" : null;
+
     /// <summary>Kills the servers, while no agent runs that would start them again.</summary>
     public Task StopServersAsync() => Task.WhenAll(Host.Servers.List().Select(Host.Servers.StopAsync));
+
+    private async Task<GlusterAbility> FindAbilityAsync()
+    {
+        using var heldLock = await trying.AcquireAsync(CancellationToken.None);
+        return await trial.FindAsync(CancellationToken.None);
+    }
 }

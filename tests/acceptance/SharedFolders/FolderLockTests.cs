@@ -49,6 +49,7 @@ public sealed class FolderLockTests
         await lab.Inside(primary).RunAsync($"flock {Mount}/lock true");
         await lab.Inside(other).EventuallyAsync($"cat {Mount}/{holder}", "held");
         Assert.DoesNotContain(holder, await ContainerAsync(lab, other), StringComparison.Ordinal);
+        await app.Orch.EventuallyAsync("service ps --no-trunc --format {{.Error}} app_web", "shared folder app_uploads");
         Assert.Equal(innocent, await ContainerAsync(lab, primary));
     }
 

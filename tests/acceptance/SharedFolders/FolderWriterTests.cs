@@ -90,10 +90,12 @@ public sealed class FolderWriterTests
 
         await lab.Inside(other).RunAsync("sh -c 'rm $(glusterfs --print-xlatordir)/protocol/server.so'");
 
+        await app.Orch.TryAsync($"volume move --detach app_uploads {other}");
         await app.Orch.EventuallyAsync($"node inspect {other}", "LacksGlusterServer");
         await app.Orch.ExitsAsync("problems --format {{.Code}}", 1, "SharedFolderLacksProgram");
         await app.Orch.RefusedAsync($"volume move app_uploads {other}", "lacks the server");
         await app.Orch.RunAsync("service update --force app_web");
         Assert.NotEmpty(await ContainerAsync(lab, other));
+        Assert.Equal(primary, await PrimaryAsync(lab));
     }
 }

@@ -38,6 +38,9 @@ internal sealed class ContainerTaskExecutor(
 
     internal required string NodeHostname { get; init; }
     internal CsiMounts? ClusterVolumes { get; init; }
+
+    /// <summary>Returns the reason if the node has killed the container, so that the exit is not blamed on its program.</summary>
+    internal Func<StoredContainer, string?>? DescribeKill { get; init; }
     internal DiskQuotaExchange? DiskQuotas { get; init; }
 
     /// <summary>Lets a task be created and started on a full disk.</summary>
@@ -242,7 +245,9 @@ internal sealed class ContainerTaskExecutor(
                 OutOfMemory = ended.State.EndedByOomKill,
                 KilledForNode = ended.State is { EndedByOomKill: true, KilledForNode: true },
                 OomKills = ended.OwnOomKills,
-                Unknown = ended.State.ExitUnknown ? ended.State.Error : TaskContainerPlan.FindInterruption(task, ended.State),
+                Unknown = ended.State.ExitUnknown
+                    ? ended.State.Error
+                    : DescribeKill?.Invoke(ended.Container) ?? TaskContainerPlan.FindInterruption(task, ended.State),
             };
         }
         catch (ContainerNotFoundException)

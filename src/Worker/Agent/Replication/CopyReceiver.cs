@@ -186,6 +186,11 @@ internal sealed class CopyReceiver(VolumeContext volume)
         if (volume.Newest is { IsTarget: true, Record.Move.IsStopping: false }
             && await volume.Containers.DescribeManualWriterAsync(stop) is { } writer)
             return new(writer);
+
+        // The managers learn of a changed installation some seconds later.
+        if (volume.Newest is { IsTarget: true, Record.Share: not null } && services.Shares is { } shares
+            && await shares.Host.FindServerError() is { } unable)
+            return new($"its GlusterFS cannot serve the folder: {unable}");
         try
         {
             await CopySeed.RunAsync(volume, request, stop);

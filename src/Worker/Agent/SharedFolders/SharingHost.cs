@@ -18,6 +18,9 @@ internal sealed record SharingHost(SharePaths Paths, FolderServers Servers, Fold
     /// <summary>Lets connections to the port pass the host's firewall; null: to none.</summary>
     public required Action<int?> AdmitPort { get; init; }
 
+    /// <summary>Returns the reason why this node cannot serve a folder; null: it can.</summary>
+    public required Func<Task<string?>> FindServerError { get; init; }
+
     /// <summary>Set before the agent runs, and when the node's address changes.</summary>
     internal SharingNode? Node { get; set; }
 }

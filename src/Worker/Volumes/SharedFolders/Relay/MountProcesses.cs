@@ -109,6 +109,7 @@ internal sealed class MountProcesses(MountedFolder folder)
 
     private void EndHolder(string container)
     {
+        new KillReasons(Path.GetDirectoryName(marks)!).Add(container, $"it had lost a lock in the shared folder {folder.Volume}");
         if (Kill(Instance + container))
             ended.Enqueue(container);
         lock (guard)
