@@ -6,12 +6,6 @@ using Orchestrator.Runtime.Wire;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Worker.Agent.Stopping;
 using Orchestrator.Worker.Engine;
-using Orchestrator.Worker.Engine.Containers.Cdi;
-using Orchestrator.Worker.Engine.Containers.Logs.Archive;
-using Orchestrator.Worker.Engine.Disks;
-using Orchestrator.Worker.Engine.Events;
-using Orchestrator.Worker.Engine.ManagedPlugins;
-using Orchestrator.Worker.Engine.ProjectFiles;
 
 namespace Orchestrator.Worker;
 

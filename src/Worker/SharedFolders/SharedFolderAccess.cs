@@ -47,7 +47,7 @@ public sealed class SharedFolderAccess
 
     /// <summary>Null unless the container was killed because of a shared folder.</summary>
     internal string? DescribeKill(StoredContainer container) => container.Volumes.Where(mount => mount.IsSharedFolder)
-        .Select(mount => new KillReasons(Host.Paths.ClientFolder(mount.Name)).Find(container.Id))
+        .Select(mount => new KillReasons(Host.Paths.ClientFolder(mount.Name)).Take(container.Id))
         .FirstOrDefault(reason => reason is not null) is { } found ? $"its node has killed it, because {found}" : null;
 
     /// <summary>Kills the servers, while no agent runs that would start them again.</summary>

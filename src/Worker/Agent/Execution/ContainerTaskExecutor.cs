@@ -199,7 +199,7 @@ internal sealed class ContainerTaskExecutor(
         }
 
         var now = containers.TryFind(found.Id) ?? found;
-        return new TaskStart(Status(now)!, earlier, now.State.StartedAt ?? default)
+        return new TaskStart(ContainerReports.Status(now)!, earlier, now.State.StartedAt ?? default)
         {
             ChosenPorts = HostPortPlan.Chosen(task.Task.HostPorts, now.State.Ports),
             HasKeptFiles = now.State.Inherited is not null,
@@ -237,11 +237,11 @@ internal sealed class ContainerTaskExecutor(
             await containers.SettledAsync(id, stop);
             var ended = containers.TryFind(id) ?? throw new ContainerNotFoundException(id);
             if (ended.AwaitsStart || ended.IsRunning)
-                return new TaskExit { Container = Status(ended)!, IsTemporary = true };
+                return new TaskExit { Container = ContainerReports.Status(ended)!, IsTemporary = true };
             await containers.Replicas.RetireAsync(ended, stop);
             return new TaskExit
             {
-                Container = Status(ended)!,
+                Container = ContainerReports.Status(ended)!,
                 OutOfMemory = ended.State.EndedByOomKill,
                 KilledForNode = ended.State is { EndedByOomKill: true, KilledForNode: true },
                 OomKills = ended.OwnOomKills,
@@ -273,7 +273,7 @@ internal sealed class ContainerTaskExecutor(
     public async IAsyncEnumerable<TaskHealth> WatchHealthAsync(TaskAssignment task, [EnumeratorCancellation] CancellationToken stop)
     {
         await foreach (var container in containers.WatchHealthAsync(TaskContainerPlan.NameOf(task.Task), stop))
-            yield return Health(container.State) with { OomKills = container.OwnOomKills, IsPaused = container.IsPaused };
+            yield return ContainerReports.Health(container.State) with { OomKills = container.OwnOomKills, IsPaused = container.IsPaused };
     }
 
     public async Task<ProbeResult?> ProbeAsync(TaskAssignment task, HealthConfig check, CancellationToken stop)
@@ -327,16 +327,6 @@ internal sealed class ContainerTaskExecutor(
             ? await networks.ReadClientsAsync(found.Id, stop)
             : ClientActivity.None;
 
-    /// <summary>A program fails its check while it shuts down, and a tool's stop must not get it replaced.</summary>
-    private static TaskHealth Health(StoredState state) => state.Health is not { } health ? TaskHealth.Unchecked : new(
-        health.Status switch
-        {
-            HealthStatus.Healthy => HealthState.Healthy,
-            HealthStatus.Unhealthy when !state.IsHeldByClient => HealthState.Unhealthy,
-            _ => HealthState.Starting,
-        },
-        HealthPlan.FailureOutput(health));
-
     public async Task<TaskContainerStatus?> StopAsync(TaskAssignment task, TimeSpan grace, CancellationToken stop)
     {
         var name = TaskContainerPlan.NameOf(task.Task);
@@ -356,7 +346,7 @@ internal sealed class ContainerTaskExecutor(
             return null;
         }
 
-        return Status(containers.TryFind(found.Id));
+        return ContainerReports.Status(containers.TryFind(found.Id));
     }
 
     public async Task RemoveAsync(TaskAssignment task, CancellationToken stop)
@@ -397,8 +387,4 @@ internal sealed class ContainerTaskExecutor(
             // It is already gone.
         }
     }
-
-    private static TaskContainerStatus? Status(ContainerSnapshot? snapshot) => snapshot is null
-        ? null
-        : new TaskContainerStatus { ContainerId = snapshot.Id, Pid = snapshot.State.Pid, ExitCode = snapshot.State.ExitCode };
 }

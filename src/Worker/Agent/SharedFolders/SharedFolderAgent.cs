@@ -93,8 +93,7 @@ internal sealed class SharedFolderAgent(SharingHost host, VolumeServices service
         foreach (var container in ListContainers(volume).ToList())
         {
             services.Log.KillingContainerOfMount(container, reason);
-            if (Directory.Exists(host.Paths.ClientFolder(volume)))
-                new KillReasons(host.Paths.ClientFolder(volume)).Add(container, reason);
+            new KillReasons(host.Paths.ClientFolder(volume)).Add(container, reason);
             await services.Containers.KillAsync(container, stop);
         }
     }

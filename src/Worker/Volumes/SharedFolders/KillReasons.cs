@@ -8,9 +8,25 @@ namespace Orchestrator.Worker.Volumes.SharedFolders;
 /// </summary>
 internal sealed class KillReasons(string clientFolder)
 {
-    internal void Add(string container, string reason) => File.WriteAllText(PathOf(container), reason);
+    internal void Add(string container, string reason)
+    {
+        try
+        {
+            File.WriteAllText(PathOf(container), reason);
+        }
+        catch (IOException)
+        {
+            // The kill must not depend on room in the exec root. The node's log has the reason too.
+        }
+    }
 
-    internal string? Find(string container) => KernelFile.ReadOrNull(PathOf(container));
+    internal string? Take(string container)
+    {
+        var reason = KernelFile.ReadOrNull(PathOf(container));
+        if (reason is not null)
+            File.Delete(PathOf(container));
+        return reason;
+    }
 
     private string PathOf(string container) => Path.Combine(clientFolder, $"killed-{container}");
 }
