@@ -82,6 +82,7 @@ public sealed class CleanupLoop(WorkerHost host, string dataRoot, ClusterImagesC
     private async Task LoopAsync(LoopWork work, CancellationToken stop)
     {
         var (tidiedAt, interval) = (time.GetTimestamp(), MinPollInterval);
+        RestoreReserve(work); // a task can fill a small disk before the first tidying
         while (true)
         {
             await wakeup.WaitAsync(interval, time, stop);
@@ -117,9 +118,11 @@ public sealed class CleanupLoop(WorkerHost host, string dataRoot, ClusterImagesC
         await request.Done.Task.WaitAsync(RequestTimeout, time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
+    private void RestoreReserve(LoopWork work) => work.Try("reserving space for records", () => host.Reserve.Restore(Disk));
+
     private async Task TidyAsync(LoopWork work, CancellationToken stop)
     {
-        work.Try("reserving space for records", () => host.Reserve.Restore(Disk));
+        RestoreReserve(work);
         await work.TryAsync("limiting the logs of ended tasks", () => parts.Logs.StepAsync(host.Settings.TaskLogs, stop), stop);
         if (host.Settings.Cleanup is not { } marks)
             return;
