@@ -27,17 +27,25 @@ public readonly record struct ProcessStat(char State, int Parent, ulong StartTim
     public static List<int> ListChildren(int pid)
     {
         if (!File.Exists("/proc/thread-self/children")) // CONFIG_PROC_CHILDREN
-            return [.. ListNumbers("/proc").Where(other => Read(other)?.Parent == pid)];
+            return [.. ListAll().Where(other => Read(other)?.Parent == pid)];
         return
         [
-            .. ListNumbers($"/proc/{pid}/task")
+            .. ListThreads(pid)
                 .SelectMany(thread => ReadText($"/proc/{pid}/task/{thread}/children").Split(' ', StringSplitOptions.RemoveEmptyEntries))
                 .Select(child => int.Parse(child, CultureInfo.InvariantCulture)),
         ];
     }
 
+    public static List<int> ListAll() => ListNumbers("/proc");
+
+    /// <summary>None when there is no such process. A thread's id serves as a pid in /proc.</summary>
+    public static List<int> ListThreads(int pid) => ListNumbers($"/proc/{pid}/task");
+
+    /// <summary>A file of /proc/PID; empty when there is no such process.</summary>
+    public static string ReadFile(int pid, string name) => ReadText($"/proc/{pid}/{name}");
+
     /// <summary>Null when there is no such process.</summary>
-    public static ProcessStat? Read(int pid) => ReadText($"/proc/{pid}/stat") is { Length: > 0 } text ? Parse(text) : null;
+    public static ProcessStat? Read(int pid) => ReadFile(pid, "stat") is { Length: > 0 } text ? Parse(text) : null;
 
     public static ProcessStat Parse(string text)
     {

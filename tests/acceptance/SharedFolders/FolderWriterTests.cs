@@ -81,6 +81,22 @@ public sealed class FolderWriterTests
     }
 
     [Fact]
+    public async Task A_move_whose_target_cannot_serve_fails_and_its_advice_brings_the_folder_back()
+    {
+        await using var lab = await LabCluster.UpAsync(2);
+        using var app = await DeployAsync(lab);
+        var primary = await PrimaryAsync(lab);
+        var other = lab.Hosts.First(host => host != primary);
+        await lab.Inside(primary).RunAsync($"sh -c 'echo cat >{Mount}/photo'");
+        await lab.Inside(other).SpawnAsync("busybox httpd -f -p 2382");
+
+        await app.Orch.RefusedAsync($"volume move app_uploads {other}", $"orch volume move app_uploads {primary}");
+        await app.Orch.RunAsync($"volume move app_uploads {primary}");
+
+        Assert.Equal("cat", await lab.Inside(primary).RunAsync($"cat {Mount}/photo"));
+    }
+
+    [Fact]
     public async Task A_node_without_the_servers_translators_runs_tasks_but_does_not_get_the_folder()
     {
         await using var lab = await LabCluster.UpAsync(2);

@@ -1,5 +1,6 @@
 using Orchestrator.Linux;
 using Orchestrator.Runtime;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Worker.Agent.Volumes;
 
 namespace Orchestrator.Worker.Agent.SharedFolders;
@@ -11,7 +12,7 @@ namespace Orchestrator.Worker.Agent.SharedFolders;
 /// </summary>
 internal sealed class ServerWatch(ActiveVolume volume, SharedFolderAgent agent)
 {
-    private const int StalledSeconds = 2, HungChecks = 8, Sigkill = 9;
+    private const int StalledSeconds = 2, HungChecks = 8;
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
@@ -41,23 +42,11 @@ internal sealed class ServerWatch(ActiveVolume volume, SharedFolderAgent agent)
             else if (++checks == HungChecks)
             {
                 hasKilled = true;
-                PidFd.Kill(running.Pid, Sigkill);
+                PidFd.Kill(running.Pid, Signals.Kill);
             }
         }
     }
 
     /// <summary>The next server would wait too.</summary>
-    private static bool WaitsForDisk(int pid)
-    {
-        var threads = FormattableString.Invariant($"/proc/{pid}/task");
-        try
-        {
-            return FileTree.Names(threads).Select(thread => KernelFile.ReadOrNull($"{threads}/{thread}/status") ?? "")
-                .Any(status => status.Contains("\nState:\tD", StringComparison.Ordinal));
-        }
-        catch (LinuxException ended) when (ended.Errno is Errno.ENOENT or Errno.ESRCH)
-        {
-            return false;
-        }
-    }
+    private static bool WaitsForDisk(int pid) => ProcessStat.ListThreads(pid).Exists(thread => ProcessStat.Read(thread)?.State == 'D');
 }

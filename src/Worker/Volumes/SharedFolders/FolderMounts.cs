@@ -1,4 +1,3 @@
-using System.Globalization;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Worker.Volumes.SharedFolders;
@@ -34,8 +33,8 @@ internal sealed class FolderMounts(SharePaths paths, string instanceGroup)
         if (!Directory.Exists(paths.Mounts))
             return false;
         var point = RealMountPoint(paths, volume);
-        return ReadMounts("self").LastOrDefault(line => line.Point == point) is { } mount
-            && ReadMounts(pid.ToString(CultureInfo.InvariantCulture)).Any(line => line.Source.Device == mount.Source.Device);
+        return ReadMounts(Environment.ProcessId).LastOrDefault(line => line.Point == point) is { } mount
+            && ReadMounts(pid).Any(line => line.Source.Device == mount.Source.Device);
     }
 
     /// <summary>The volumes that have a mount point.</summary>
@@ -80,18 +79,7 @@ internal sealed class FolderMounts(SharePaths paths, string instanceGroup)
         FileTree.Delete(paths.ClientFolder(volume));
     }
 
-    /// <summary>None if the process has ended.</summary>
-    private static IReadOnlyList<MountLine> ReadMounts(string process)
-    {
-        try
-        {
-            return Mounts.ParseLines(KernelFile.ReadOrNull($"/proc/{process}/mountinfo") ?? "");
-        }
-        catch (LinuxException ended) when (ended.Errno is Errno.EINVAL or Errno.ESRCH)
-        {
-            return [];
-        }
-    }
+    private static IReadOnlyList<MountLine> ReadMounts(int pid) => Mounts.ParseLines(ProcessStat.ReadFile(pid, "mountinfo"));
 
     private static string RealMountPoint(SharePaths paths, string volume) => Path.Combine(Mounts.RealPath(paths.Mounts), volume);
 

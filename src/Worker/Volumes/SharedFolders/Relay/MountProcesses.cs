@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using Orchestrator.Linux;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Worker.Volumes.SharedFolders.Relay.Sessions;
 
 namespace Orchestrator.Worker.Volumes.SharedFolders.Relay;
@@ -11,7 +12,7 @@ namespace Orchestrator.Worker.Volumes.SharedFolders.Relay;
 /// </summary>
 internal sealed class MountProcesses(MountedFolder folder)
 {
-    private const int ContainerIdLength = 64, Sigkill = 9;
+    private const int ContainerIdLength = 64;
 
     private readonly string marks = Directory.CreateDirectory(Path.Combine(Path.GetDirectoryName(folder.Socket)!, "holders")).FullName;
     private readonly Lock guard = new();
@@ -56,9 +57,9 @@ internal sealed class MountProcesses(MountedFolder folder)
     /// </summary>
     private static CallerState StateOf(int thread)
     {
-        var status = Read(thread, "status");
+        var status = ProcessStat.ReadFile(thread, "status"); // "stat" would wait for an exec, which can wait for this relay
         var pending = ulong.TryParse(Field("SigPnd"), NumberStyles.HexNumber, CultureInfo.InvariantCulture, out var mask) ? mask : 0;
-        if ((pending & (1UL << (Sigkill - 1))) != 0)
+        if ((pending & (1UL << (Signals.Kill - 1))) != 0)
             return CallerState.Killed;
         return Field("State") is ['D', ..] ? CallerState.Interrupted : CallerState.Waiting;
 
@@ -69,32 +70,18 @@ internal sealed class MountProcesses(MountedFolder folder)
         }
     }
 
-    /// <summary>Empty if the process has ended.</summary>
-    private static string Read(int pid, string file)
-    {
-        try
-        {
-            return KernelFile.ReadOrNull(FormattableString.Invariant($"/proc/{pid}/{file}")) ?? "";
-        }
-        catch (LinuxException gone) when (gone.Errno == Errno.ESRCH)
-        {
-            return "";
-        }
-    }
-
     /// <summary>It needs neither the daemon nor the shim. The end of a container's first process ends those that begin meanwhile.</summary>
     private static bool Kill(string group)
     {
-        var members = FileTree.Names("/proc").Select(name => int.TryParse(name, CultureInfo.InvariantCulture, out var pid) ? pid : 0)
-            .Where(pid => pid > 0 && Read(pid, "cgroup").Contains(group, StringComparison.Ordinal)).ToList();
-        members.ForEach(pid => PidFd.Kill(pid, Sigkill));
+        var members = ProcessStat.ListAll().FindAll(pid => ProcessStat.ReadFile(pid, "cgroup").Contains(group, StringComparison.Ordinal));
+        members.ForEach(pid => PidFd.Kill(pid, Signals.Kill));
         return members.Count > 0;
     }
 
     /// <summary>The whole container holds a lock, because children inherit a <c>flock</c>, and its taker may have ended.</summary>
     private string? NoteHolder(int thread)
     {
-        var below = Read(thread, "cgroup").Split(Instance) is [_, var rest, ..] ? rest.Split('/', '\n')[0] : "";
+        var below = ProcessStat.ReadFile(thread, "cgroup").Split(Instance) is [_, var rest, ..] ? rest.Split('/', '\n')[0] : "";
         if (below.Length != ContainerIdLength)
             return null;
         lock (guard)
