@@ -28,6 +28,7 @@ internal sealed class ServerJob(ActiveVolume volume, SharedFolderAgent agent)
     private readonly string name = volume.Context.Name;
     private readonly FolderServers servers = agent.Host.Servers;
     private readonly ServerWatch watch = new(volume, agent);
+    private readonly TimeSpan began = volume.Context.Services.BootTime();
     private TimeSpan nextRepair;
     private int repairs;
 
@@ -103,7 +104,10 @@ internal sealed class ServerJob(ActiveVolume volume, SharedFolderAgent agent)
     {
         var observed = volume.Observed;
         var isStarting = observed.IsServerStarting && !agent.IsServed(name);
-        var reason = isStarting ? error ?? agent.FindLastingFault(name) : null;
+
+        // The node's mount may have failed for long at the former primary, which says nothing about this server.
+        var mountFault = services.BootTime() - began >= SharedFolderAgent.ReportDelay ? agent.FindLastingFault(name) : null;
+        var reason = isStarting ? error ?? mountFault : null;
         if ((isStarting, reason) != (observed.IsServerStarting, observed.ServerError))
             volume.Report(status => status with { IsServerStarting = isStarting, ServerError = reason });
     }

@@ -18,7 +18,7 @@ internal sealed class SharedFolderAgent(SharingHost host, VolumeServices service
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(2), WaitInterval = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Longer than a move or a restart of a server usually takes.</summary>
-    private static readonly TimeSpan ReportDelay = TimeSpan.FromSeconds(15);
+    internal static readonly TimeSpan ReportDelay = TimeSpan.FromSeconds(15);
 
     private readonly Wakeup changed = new();
     private readonly AsyncLock relayLock = new();
