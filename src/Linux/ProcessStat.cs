@@ -42,10 +42,21 @@ public readonly record struct ProcessStat(char State, int Parent, ulong StartTim
     public static List<int> ListThreads(int pid) => ListNumbers($"/proc/{pid}/task");
 
     /// <summary>A file of /proc/PID; empty when there is no such process.</summary>
-    public static string ReadFile(int pid, string name) => ReadText($"/proc/{pid}/{name}");
+    /// <exception cref="LinuxException">It cannot be read for another reason, which says nothing about the process.</exception>
+    public static string ReadFile(int pid, string name)
+    {
+        try
+        {
+            return KernelFile.ReadOrNull($"/proc/{pid}/{name}") ?? "";
+        }
+        catch (LinuxException ended) when (ended.Errno is Errno.ESRCH or Errno.EINVAL)
+        {
+            return "";
+        }
+    }
 
     /// <summary>Null when there is no such process.</summary>
-    public static ProcessStat? Read(int pid) => ReadFile(pid, "stat") is { Length: > 0 } text ? Parse(text) : null;
+    public static ProcessStat? Read(int pid) => ReadText($"/proc/{pid}/stat") is { Length: > 0 } text ? Parse(text) : null;
 
     public static ProcessStat Parse(string text)
     {
