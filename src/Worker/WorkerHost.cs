@@ -214,7 +214,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
             settings.Offered(Cdi)),
         await VolumeDriversAsync()) with
     {
-        UsedRanges = await UsedRangesAsync(),
+        UsedRanges = await UsedRangesAsync(), HostAddresses = await networks.ListOwnAddressesAsync(),
         TunnelKey = await networks.TunnelKeyAsync(),
         WireGuard = networks.WireGuard.Status, IsBehindNat = networks.WireGuard.IsBehindNat,
         CsiInfo = await clusterVolumes.Plugins.DescribeAsync(),
@@ -235,7 +235,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
                 Node = boot.Node, Boot = boot,
                 Description = await DescribeAsync(),
                 PathMtu = networks.PathMtu,
-                UsedRanges = UsedRangesAsync,
+                UsedRanges = UsedRangesAsync, HostAddresses = networks.ListOwnAddressesAsync,
                 TunnelKey = networks.TunnelKey,
                 WireGuard = networks.WireGuard,
                 Labels = () => settings.LabelValues, FloatingAddresses = () => Floating.Reported, NeedsVrrp2 = () => Floating.NeedsVrrp2,
@@ -281,6 +281,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
             ("unmounting cluster volumes", () => clusterVolumes.UnmountAllAsync(stop)),
             ("disconnecting containers from the cluster's networks", () => Containers.LeaveClusterAsync(stop)),
             ("removing the tunnels to other nodes", () => networks.ApplyTunnelsAsync(TunnelTable.None, stop)),
+            ("removing the rules about who may connect", () => networks.ApplyAccessAsync(AccessTable.Empty, stop)),
             ("forgetting networks", () => executor.EnsureNetworksAsync([], stop)),
             ("removing networks", () => executor.PruneNetworksAsync(stop)),
             ("deleting the logs of tasks", () => Task.Run(() => LogArchive.Remove(LogArchive.ListServices()), stop)),

@@ -85,6 +85,7 @@ static int Usage()
           autoscale [chart SVG]  three hosts: from zero to the first response, and a tenfold step of the load; or the chart of a load that rises, falls and stops
           repair [FAULTS]     time until a deleted or changed link, route or rule is right again, on three hosts under requests (packages: iproute2 nftables)
           network [ROUNDS [SECONDS]]  streams and small requests between two hosts: overlay beside Docker Swarm, routed beside a plain path, virtual address beside direct, encrypted beside plain WireGuard (packages: docker.io iproute2 iperf3 nginx wrk curl wireguard-go wireguard-tools)
+          network access [ROUNDS]  streams, requests and new connections with no "allow", 10 rules and 1,000 rules (packages: iproute2 iperf3 nginx wrk curl)
           network services [COUNTS…]  one change of a port and one connection beside 10, 1,000 and 5,000 services (package: iproute2)
           raft [PROPOSERS…]   entries through three voters of this process: what the log alone costs
           placement [ROUNDS]  100,000 tasks onto 1,000 nodes; beside SwarmKit if SWARMKIT_SCHEDULER_TEST names its scheduler's test binary

@@ -137,6 +137,10 @@ internal sealed record ComposeService
     public IReadOnlyList<ComposeDependency> DependsOn { get; init; } = [];
     public CanaryConfig? Canary { get; init; }
     public bool StableAddresses { get; init; }
+    public Parsing.ComposeAllow? Allow { get; init; }
+
+    /// <summary>For the job of a <c>pre_start</c> hook: the key of its service.</summary>
+    public string? HookOf { get; init; }
     public bool RunsBeforeDeploy { get; init; }
     public bool? RunsAtEveryDeploy { get; init; }
     public TimeSpan Timeout { get; init; }

@@ -10,7 +10,7 @@ public enum NftDataType : uint
     LinkIndex = 20,
 }
 
-/// <summary>Chains and maps for tables of the family <see cref="NftFamily.Netdev"/>.</summary>
+/// <summary>Chains for tables of the family <see cref="NftFamily.Netdev"/>, and sets and maps of any key.</summary>
 public sealed partial class NftBatch
 {
     /// <summary>A chain for the frames that arrive at a link, before a bridge or the IP stack sees them.</summary>
@@ -54,6 +54,38 @@ public sealed partial class NftBatch
 
         static uint Length(NftDataType type) => type == NftDataType.Mac ? 6u : 4u;
     }
+
+    /// <summary>A set of any key, for <see cref="NftKeyExpressions"/>.</summary>
+    public void AddSet(NftKeySet set)
+    {
+        const uint maxFlows = 1 << 18;
+        Begin($"add nft set {table} {set.Name}", 9, Create);
+        batch.Attribute(2, set.Name);
+        batch.AttributeBig32(3, (set.IsVerdictMap ? SetMap : 0) | (set.Timeout is null ? 0 : SetTimeout | SetDynamic));
+        batch.AttributeBig32(4, set.Key.Aggregate(0u, (type, part) => (type << 6) | part.DataType(set.Family)));
+        batch.AttributeBig32(5, (uint)set.Key.Sum(part => NftKeys.Padded(part.Length(set.Family))));
+        if (set.IsVerdictMap)
+        {
+            batch.AttributeBig32(6, TypeVerdict);
+            batch.AttributeBig32(7, 0);
+        }
+
+        if (set.Timeout is { } time)
+        {
+            using (batch.Open(9, flagged: true))
+                batch.AttributeBig32(1, maxFlows);
+            batch.AttributeBig64(11, (ulong)time.TotalMilliseconds);
+        }
+
+        batch.AttributeBig32(10, ++maps);
+        if (set.Key is [NftKey.InputName or NftKey.OutputName])
+            batch.Attribute(13, [0, 4, 1, 0, 0, 0]); // libnftnl's user data: the keys have host order, or nft prints no names
+        batch.End();
+    }
+
+    /// <param name="jump">The chain of an element in a map of verdicts.</param>
+    public void AddElement(string set, ReadOnlySpan<byte> key, string? jump) =>
+        Element(12, Create, set, key, jump is null ? null : (NftVerdict.Jump, jump));
 
     /// <summary>Deletes a set or map that no rule uses, with its elements.</summary>
     public void DeleteDataMap(string name)

@@ -306,7 +306,10 @@ public sealed partial class NftBatch(string table, NftFamily family = NftFamily.
 
     private static byte[] Key(IPEndPoint end) => [.. end.Address.GetAddressBytes(), (byte)(end.Port >> 8), (byte)end.Port, 0, 0];
 
-    private void Element(ushort type, NetlinkFlags flags, string set, ReadOnlySpan<byte> key, string? goTo)
+    private void Element(ushort type, NetlinkFlags flags, string set, ReadOnlySpan<byte> key, string? goTo) =>
+        Element(type, flags, set, key, goTo is null ? null : (NftVerdict.Goto, goTo));
+
+    private void Element(ushort type, NetlinkFlags flags, string set, ReadOnlySpan<byte> key, (NftVerdict Kind, string Chain)? verdict)
     {
         Begin($"change nft set {table} {set}", type, flags);
         batch.Attribute(2, set);
@@ -315,13 +318,13 @@ public sealed partial class NftBatch(string table, NftFamily family = NftFamily.
         {
             using (batch.Open(1, flagged: true))
                 batch.Attribute(1, key);
-            if (goTo is not null)
+            if (verdict is var (kind, chain))
             {
                 using (batch.Open(2, flagged: true))
                 using (batch.Open(2, flagged: true))
                 {
-                    batch.AttributeBig32(1, unchecked((uint)(int)NftVerdict.Goto));
-                    batch.Attribute(2, goTo);
+                    batch.AttributeBig32(1, unchecked((uint)(int)kind));
+                    batch.Attribute(2, chain);
                 }
             }
         }

@@ -1,3 +1,4 @@
+using Orchestrator.Manager.Access.State;
 using Orchestrator.Manager.Previews.State;
 using Orchestrator.Manager.SharedFolders.State;
 using Orchestrator.Manager.State;
@@ -52,12 +53,13 @@ internal static class OneOffPlan
         node ??= Choose(state, service, task, [beside?.NodeId ?? self, self]);
         return new()
         {
-            Name = $"{service.Spec.Name}.run.{id.Value[..NameDigits]}",
+            Name = service.Spec.Name + AccessTablePlan.OneOffInfix + id.Value[..NameDigits],
             Request = request,
             Assignment = new()
             {
                 Task = task with { NodeId = node.Id }, ServiceLabels = service.Spec.Labels,
                 IsPreview = StackLifetime.IsOfPreview(state, service.Spec.Labels),
+                ClosesMetadata = AccessTablePlan.ClosesMetadata(state, service),
             },
             Secrets = FindPayloads(state, container.Secrets.Select(reference => reference.SecretId)),
             Configs = FindPayloads(state, container.Configs.Select(reference => reference.ConfigId)),

@@ -1,3 +1,4 @@
+using Orchestrator.Manager.Access.Dispatch;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Floating;
 using Orchestrator.Manager.State.Tables;
@@ -18,6 +19,7 @@ internal sealed class ClusterFeed(DispatchState dispatch, NodeId node)
     private RegistrySetup? registry;
     private BTreeMap<string, StoredUser>? users;
     private string excludedStacks = "";
+    private AccessRows access = AccessRows.Empty;
     private BTreeMap<NodeId, RegistryNode> registryNodes = BTreeMap<NodeId, RegistryNode>.Empty;
 
     /// <summary>Adds the changes since the last call to the message. Returns null if nothing has changed.</summary>
@@ -37,11 +39,15 @@ internal sealed class ClusterFeed(DispatchState dispatch, NodeId node)
                 .Where(change => change is { After.Removed: true, Before: not { Removed: true } }).Select(change => change.Key)],
             RegistryChanges = CompareRegistry(state),
             Floating = CompareFloating(state),
+            AccessChanges = dispatch.Access.Rows.CompareWith(access),
         };
         (managers, role, roots, revocations) = (dispatch.Managers, present, dispatch.TrustedRoots, state.Revocations);
-        return next is { Managers: null, Role: null, TrustedRoots: null, RemovedNodes.Count: 0, RegistryChanges: null, Floating: null }
-            ? null
-            : next;
+        access = dispatch.Access.Rows;
+        return next is
+        {
+            Managers: null, Role: null, TrustedRoots: null, RemovedNodes.Count: 0, RegistryChanges: null, Floating: null,
+            AccessChanges: null,
+        } ? null : next;
     }
 
     private FloatingAssignment? CompareFloating(ClusterState state)

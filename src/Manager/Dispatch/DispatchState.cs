@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Orchestrator.Manager.Access.Dispatch;
 using Orchestrator.Manager.Dispatch.Autoscaling;
 using Orchestrator.Manager.Dispatch.Endpoints;
 using Orchestrator.Manager.State;
@@ -44,6 +45,7 @@ internal sealed class DispatchState
     internal MessageSplitter Splitter { get; } = new();
     internal AssignedSpecs Specs { get; } = new();
     internal MetricOrders Metrics { get; } = new();
+    internal AccessDirectory Access { get; } = new();
     internal IReadOnlyList<ManagerPeer> Managers { get; private set; } = [];
     internal string? TrustedRoots { get; private set; }
 
@@ -93,6 +95,8 @@ internal sealed class DispatchState
             FollowCluster(before, state);
             FollowServices(before, state);
             FollowRoutes(before, state);
+            if (Access.Follow(before, state))
+                nodes.MarkAll(FeedParts.Cluster | FeedParts.Urgent);
             foreach (var id in VolumeAssignments.ConcernedNodes(before, state))
                 nodes.Find(id)?.Mark(FeedParts.Volumes | FeedParts.Urgent);
             foreach (var id in ClusterVolumeFeedPlan.Concerned(before, state))

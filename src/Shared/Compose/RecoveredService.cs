@@ -65,6 +65,7 @@ internal sealed class RecoveredService(ServiceSpec service, RecoveredFile file)
                 .Add(CanaryOptions.Table, service, file).Add("readiness", Health(own.Readiness))
                 .Add(ScheduleOptions.Table, service, file).Add(AutoscaleOptions.Table, service, file)
                 .Add("placement", new YamlMap().Add("with", own.Placement?.With).Add("apart", own.Placement?.Apart))
+                .Add("allow", service.Orch?.Allow.Select(file.Service))
                 .Add("run", Run())
                 .Add("timeout", service.Orch?.Timeout > TimeSpan.Zero ? service.Orch.Timeout : null)
                 .Add("addresses", service.Orch?.StableAddresses == true ? KeptAddresses.Stable : null));
@@ -146,15 +147,16 @@ internal sealed class RecoveredService(ServiceSpec service, RecoveredFile file)
     private static ComposeNode Port(PortConfig port)
     {
         var protocol = port.Protocol == "tcp" ? "" : $"/{port.Protocol}";
-        var published = port.PublishedPort == 0
-            ? ""
-            : string.IsNullOrEmpty(port.HostIp) ? $"{port.PublishedPort}:"
-            : $"{NetworkFamilies.BeforePort(port.HostIp)}:{port.PublishedPort}:";
-        return port.PublishMode != "host" && port.Name is null
+        var address = port.Allow.Count == 0 && AllowedClients.NeedsAddressToOpen(port) ? "0.0.0.0" : port.HostIp;
+        var number = port.PublishedPort == 0 ? null : $"{port.PublishedPort}";
+        var published = !string.IsNullOrEmpty(address) ? $"{NetworkFamilies.BeforePort(address)}:{number}:"
+            : number is null ? "" : $"{number}:";
+        var allow = AllowedClients.IsStated(port) ? port.Allow : [];
+        return port.PublishMode != "host" && port.Name is null && allow.Count == 0
             ? YamlMap.Text($"{published}{port.TargetPort}{protocol}")
             : new YamlMap().Add("name", port.Name).Add("target", port.TargetPort)
-                .Add("published", published.Length > 0 ? $"{port.PublishedPort}" : null)
-                .Add("host_ip", port.HostIp).Add("protocol", port.Protocol).Add("mode", port.PublishMode).Node;
+                .Add("published", number).Add("host_ip", address).Add("protocol", port.Protocol).Add("mode", port.PublishMode)
+                .Add("x-orch", new YamlMap().Add("allow", allow)).Node;
     }
 
     private bool HasMode => task.Networks is [{ Target: "host" or "none", Aliases.Count: 0 }];

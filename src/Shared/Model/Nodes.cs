@@ -130,6 +130,9 @@ public sealed record NodeDescription
     /// </summary>
     public IReadOnlyList<UsedRange> UsedRanges { get; init => field = value ?? []; } = [];
 
+    /// <summary>The addresses of the host's own links, at which other nodes' containers may reach it. Not in Docker's API.</summary>
+    public IReadOnlyList<string> HostAddresses { get; init => field = value ?? []; } = [];
+
     /// <summary>
     /// The host's public key for encrypted tunnels, base64; null: the host has no encrypted tunnels. Not in Docker's API.
     /// </summary>

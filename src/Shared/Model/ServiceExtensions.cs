@@ -29,6 +29,9 @@ public sealed record ServiceExtension
     /// <summary>Labels can say the same: read them through <c>RouteLabels.Effective</c>.</summary>
     public IReadOnlyList<HttpRoute> Routes { get; init => field = value ?? []; } = [];
 
+    /// <summary>The only other services that may connect: see <see cref="AllowedServices"/>. Empty: all on its networks.</summary>
+    public IReadOnlyList<string> Allow { get; init => field = value ?? []; } = [];
+
     /// <summary>The job runs to its end before a deploy changes any other service of the stack.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool RunsBeforeDeploy { get; init; }
 
@@ -43,7 +46,7 @@ public sealed record ServiceExtension
     public bool IsEmpty => this is
     {
         DependsOn.Count: 0, Canary: null, Schedule: null, Autoscale: null, StableAddresses: false, Routes.Count: 0, RunsBeforeDeploy: false,
-        RunsAtEveryDeploy: null, Timeout.Ticks: 0,
+        RunsAtEveryDeploy: null, Timeout.Ticks: 0, Allow.Count: 0,
     };
 }
 

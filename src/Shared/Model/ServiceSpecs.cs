@@ -94,6 +94,11 @@ public sealed record PortConfig
     /// Engine API.
     /// </summary>
     public string? HostIp { get; init; }
+    /// <summary>
+    /// The only clients that may connect: see <see cref="Shared.Networking.AllowedClients"/>. Empty: all. It is kept in an update that leaves
+    /// out both this and <see cref="HostIp"/>. Not in the Engine API.
+    /// </summary>
+    public IReadOnlyList<string> Allow { get; init => field = value ?? []; } = [];
 
     /// <summary>The port is in host mode and has no number, so each task's node chooses a free one.</summary>
     [JsonIgnore] public bool IsChosenByNode => PublishedPort == 0 && PublishMode == "host";
@@ -102,6 +107,13 @@ public sealed record PortConfig
     public bool ConflictsWith(PortConfig other) =>
         !IsChosenByNode && PublishedPort == other.PublishedPort && Protocol == other.Protocol
         && (string.IsNullOrEmpty(HostIp) || string.IsNullOrEmpty(other.HostIp) || HostIp == other.HostIp);
+
+    public bool Equals(PortConfig? other) => other is not null && Numbers == other.Numbers
+        && (Name, HostIp) == (other.Name, other.HostIp) && Allow.SequenceEqual(other.Allow, StringComparer.Ordinal);
+
+    public override int GetHashCode() => Numbers.GetHashCode();
+
+    private (string, int, int, string) Numbers => (Protocol, TargetPort, PublishedPort, PublishMode);
 }
 
 /// <summary>A network that a service's tasks join, with the service's aliases on it.</summary>

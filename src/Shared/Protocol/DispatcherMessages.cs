@@ -98,6 +98,10 @@ public sealed record Assignments : IWritesEmpty
     public IReadOnlyList<NetworkBuckets> Kept { get; init => field = value ?? []; } = [];
     /// <summary>Travels in place of <see cref="Registry"/>.</summary>
     public RegistryChanges? RegistryChanges { get; init; }
+    /// <summary>Null: unchanged, or empty in a complete message.</summary>
+    public AccessTable? Access { get; init; }
+    /// <summary>Travels in place of <see cref="Access"/>.</summary>
+    public AccessChanges? AccessChanges { get; init; }
     /// <summary>Whether a stop may wait for the node to confirm these endpoints. Null in a message without any.</summary>
     public bool? NeedsConfirmation { get; init; }
     /// <summary>In the session's first message: see <see cref="HeartbeatReply.Spread"/>.</summary>
@@ -175,6 +179,9 @@ public sealed record TaskAssignment
 
     /// <summary>The task gives way first when its node lacks memory or disk space.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsPreview { get; init; }
+
+    /// <summary>The task must not reach a cloud's metadata service.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool ClosesMetadata { get; init; }
 
     /// <summary>Null unless a route leads to the task.</summary>
     public RoutePorts? RoutePorts { get; init; }

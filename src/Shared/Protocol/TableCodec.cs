@@ -25,6 +25,6 @@ public abstract class TableCodec
     internal static TableCodec[] CreateAll() =>
     [
         new NetworksCodec(), new VolumesCodec(), new ClusterVolumesCodec(), new ProxyCodec(), new EndpointsCodec(), new OverlayCodec(),
-        new RegistryCodec(), new LostEndpointsCodec(),
+        new RegistryCodec(), new LostEndpointsCodec(), new AccessCodec(),
     ];
 }

@@ -209,6 +209,41 @@ internal sealed class RegistryCodec : TableCodec
         later with { Registry = later.Registry ?? earlier.Registry };
 }
 
+internal sealed class AccessCodec : TableCodec
+{
+    private AccessTable table = AccessTable.Empty;
+
+    public override bool IsIn(Assignments message) => message.Access is not null || message.AccessChanges is not null;
+
+    /// <summary>No entry is both removed and added, so their order does not matter.</summary>
+    public override Assignments Split(Assignments message, MessageParts parts)
+    {
+        if (message.AccessChanges is not { } changes)
+            return message;
+        var removed = Rest(changes.Removed, some => new() { Removed = some });
+        return message with { AccessChanges = new() { Removed = removed, Added = Rest(changes.Added, some => new() { Added = some }) } };
+
+        AccessTable Rest(AccessTable all, Func<AccessTable, AccessChanges> wrap) => all with
+        {
+            Services = parts.Split(all.Services, service => ModelJson.Write(service).Length, some => Part(wrap(new() { Services = some }))),
+            Members = parts.Split(all.Members, _ => MessageParts.EntryBytes, some => Part(wrap(new() { Members = some }))),
+        };
+
+        Assignments Part(AccessChanges some) => parts.Empty with { AccessChanges = some };
+    }
+
+    internal override Assignments Assemble(Assignments message)
+    {
+        if (message.AccessChanges is not { } changes)
+            return message;
+        table = changes.ApplyTo(table);
+        return message with { AccessChanges = null, Access = message.Partial ? null : table };
+    }
+
+    public override Assignments Merge(Assignments earlier, Assignments later) =>
+        later.Complete || IsIn(later) ? later : later with { Access = earlier.Access };
+}
+
 internal sealed class LostEndpointsCodec : TableCodec
 {
     private List<LostEndpoint>? received;

@@ -47,6 +47,7 @@ public static class ServiceSpecValidation
         AutoscaleValidation.Check(found, spec);
         AffinityValidation.Check(found, spec);
         StableAddressValidation.Check(found, spec);
+        AccessValidation.Check(found, spec);
         foreach (var blocker in FixedMac.List(spec).Select(address => FixedMac.FindBlocker(spec, address)).OfType<string>())
             found.Add("TaskTemplate.Networks.DriverOpts", blocker);
         MigrationValidation.Check(found, spec);

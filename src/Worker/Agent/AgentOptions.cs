@@ -24,6 +24,9 @@ internal sealed record AgentOptions
     /// </summary>
     public Func<Task<IReadOnlyList<UsedRange>>>? UsedRanges { get; init; }
 
+    /// <summary>See <see cref="NodeDescription.HostAddresses"/>.</summary>
+    public Func<Task<IReadOnlyList<string>>>? HostAddresses { get; init; }
+
     /// <summary>See <see cref="NodeDescription.FloatingAddresses"/>.</summary>
     public Func<IReadOnlyList<Shared.Model.Networking.NodeFloatingAddress>>? FloatingAddresses { get; init; }
 

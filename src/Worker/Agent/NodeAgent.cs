@@ -36,6 +36,7 @@ internal sealed class NodeAgent(
     private readonly LostEndpointFilter losses = new();
     private readonly TableApplier<EndpointTable> endpoints = new("applying endpoints", executor.ApplyEndpointsAsync, loop);
     private readonly TableApplier<OverlayTable> tunnels = new("setting up the tunnels to other nodes", executor.ApplyOverlayAsync, loop);
+    private readonly TableApplier<AccessTable> access = new("applying the rules about who may connect", executor.ApplyAccessAsync, loop);
     private ImmutableHashSet<string> served = [];
     private ImmutableHashSet<string> named = [];
     private bool isAlone = true;
@@ -79,6 +80,7 @@ internal sealed class NodeAgent(
         Start("reading metrics", Metrics.RunAsync);
         Start("repairing endpoints", endpoints.RunAsync);
         Start("repairing tunnels", tunnels.RunAsync);
+        Start("repairing the rules about who may connect", access.RunAsync);
         if (options.ImageRepairs is { } repairs)
             Start("repairing images", token => repairs.RunAsync(task => payloads.LoginOf(task), token));
         if (options.ClusterVolumes is { } csi)
@@ -251,8 +253,8 @@ internal sealed class NodeAgent(
     }
 
     /// <summary>
-    /// The order matters: tunnels and networks come before the tasks that use them, names and backends before the stops, so that no client
-    /// is sent to a task that is stopping (moby#30321).
+    /// The order matters: access rules come first, tunnels and networks before the tasks that use them, names and backends before the
+    /// stops, so that no client is sent to a task that is stopping (moby#30321).
     /// </summary>
     private async Task ApplyAsync(Assignments assignments, HeartbeatSender heartbeats, TaskRunnerServices services, CancellationToken stop)
     {
@@ -264,6 +266,7 @@ internal sealed class NodeAgent(
                 await work.TryAsync("restoring secrets and configs", () => executor.RestoreFilesAsync(task, stop), stop);
         }
 
+        await access.ApplyOrRepairAsync(assignments.Access ?? (assignments.Complete ? AccessTable.Empty : null), stop);
         await ApplyTunnelsAsync(assignments, stop);
         if (assignments.Networks is { } networks)
             await work.TryAsync("making networks", () => executor.EnsureNetworksAsync(networks, stop), stop);
@@ -328,11 +331,8 @@ internal sealed class NodeAgent(
     {
         if (losses.Take(assignments, tunnels.Newest) is { Count: > 0 } lost)
             await work.TryAsync("resetting connections with lost tasks", () => executor.ResetConnectionsAsync(lost, stop), stop);
-        if (assignments.Overlay is not { } overlay)
-            return;
-        if (!await tunnels.TryApplyAsync(overlay, stop))
-            tunnels.Repair(static () => Task.CompletedTask);
-        isAlone = overlay.Peers.Count == 0;
+        await tunnels.ApplyOrRepairAsync(assignments.Overlay, stop);
+        isAlone = assignments.Overlay is { } overlay ? overlay.Peers.Count == 0 : isAlone;
     }
 
     /// <summary>Passes the task to its runner. A task that this node cannot handle is rejected with the reason.</summary>

@@ -53,6 +53,8 @@ internal sealed class NodeDescriber(AgentOptions options, TimeProvider time, ILo
                 var found = await usedRanges();
                 if (!found.SequenceEqual(known.UsedRanges))
                     known = known with { UsedRanges = found };
+                if (options.HostAddresses is { } list && await list() is var addresses && !addresses.SequenceEqual(known.HostAddresses))
+                    known = known with { HostAddresses = addresses };
                 if (options.GenericResources?.Invoke() is { } units && !units.SequenceEqual(known.Resources.GenericResources))
                     known = NodeFacts.WithGenericResources(known, units);
                 if (options.VolumeDrivers is { } drivers)

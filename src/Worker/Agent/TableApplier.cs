@@ -27,6 +27,13 @@ internal sealed class TableApplier<T>(string operation, Func<T, CancellationToke
         return work.TryAsync(operation, () => apply(table, stop), stop);
     }
 
+    /// <param name="table">Null: unchanged.</param>
+    internal async Task ApplyOrRepairAsync(T? table, CancellationToken stop)
+    {
+        if (table is not null && !await TryApplyAsync(table, stop))
+            Repair(static () => Task.CompletedTask);
+    }
+
     /// <param name="then">Runs when the newest version is in effect. It replaces that of an earlier call.</param>
     internal void Repair(Func<Task> then)
     {

@@ -42,5 +42,7 @@ internal static class EngineMetricsWriter
         .Gauge("orch_service_backends", "Addresses of service tasks to which this host can send connections", counts.Backends)
         .Gauge("orch_service_backends_left_out", "Those that get no new connections from this host, because they did not answer",
             counts.Ejected)
-        .Counter("orch_network_repairs_total", "Links, routes, rules and settings that had changed and were repaired", counts.Repairs);
+        .Counter("orch_network_repairs_total", "Links, routes, rules and settings that had changed and were repaired", counts.Repairs)
+        .Counters("orch_refused_packets_total", "Packets that a rule about who may connect has refused on this host",
+            counts.Refused.Select(one => new MetricPoint([("service", one.Rule.Service), ("rule", one.Rule.Name)], one.Packets)));
 }

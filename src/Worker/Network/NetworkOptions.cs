@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Net;
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Runtime.Plugins;
@@ -57,4 +58,7 @@ internal sealed record NetworkOptions
         get;
         init => field = value >= 0 ? value : throw new ArgumentOutOfRangeException(nameof(value));
     } = 8;
+
+    /// <summary>The addresses that <see cref="SandboxRequest.ClosesMetadata"/> closes.</summary>
+    internal ImmutableArray<IPAddress> MetadataAddresses { get; init; } = Access.AccessPolicy.MetadataAddresses;
 }

@@ -48,6 +48,12 @@ public sealed record SandboxRequest
     /// <summary>The id of the task's service; null: none, or an earlier release has started the container.</summary>
     public string? Service { get; init; }
 
+    /// <summary>The container belongs to a preview or its build. On the nodes it reaches only routes, and ports that allow it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsPreview { get; init; }
+
+    /// <summary>The container must not reach a cloud's metadata service.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool ClosesMetadata { get; init; }
+
     public ImmutableArray<OwnName> OwnNames { get => field.IsDefault ? [] : field; init; } = [];
 
     /// <summary>The containers whose ports it may reach also where their network separates containers.</summary>

@@ -40,9 +40,7 @@ internal sealed class HostPair(PeerDaemon first, PeerDaemon second) : IAsyncDisp
             + "--constraint node.role==worker --stop-signal SIGKILL busybox:latest /bin/busybox sleep 100000");
         await RunAsync(first,
             $"run --detach --name {network}-client --network {network} --stop-signal SIGKILL busybox:latest /bin/busybox sleep 100000");
-        string task;
-        while ((task = await RunAsync(second, $"ps --quiet --filter name={network}-server")).Length == 0)
-            await Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System);
+        var task = await FindTaskAsync(second, $"{network}-server");
         var address = await RunAsync(second, $"inspect --format {{{{.NetworkSettings.Networks.{network}.IPAddress}}}} {task}");
         var shared = await first.RunClientAsync(
             OrchBinary.Path, ["service", "inspect", "--format", "{{range .Endpoint.VirtualIPs}}{{.Addr}}{{end}}", $"{network}-server"]);
@@ -55,7 +53,16 @@ internal sealed class HostPair(PeerDaemon first, PeerDaemon second) : IAsyncDisp
         await first.DisposeAsync();
     }
 
-    private static async Task<int> PidAsync(PeerDaemon host, string container) =>
+    /// <summary>Waits until a container of the service runs on the host.</summary>
+    internal static async Task<string> FindTaskAsync(PeerDaemon host, string service)
+    {
+        string task;
+        while ((task = await RunAsync(host, $"ps --quiet --filter name={service}")).Length == 0)
+            await Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System);
+        return task;
+    }
+
+    internal static async Task<int> PidAsync(PeerDaemon host, string container) =>
         int.Parse(await RunAsync(host, $"inspect --format {{{{.State.Pid}}}} {container}"), CultureInfo.InvariantCulture);
 
     private async Task JoinAsync()

@@ -13,6 +13,8 @@ internal static class NetworkBench
     {
         if (arguments is ["services", .. var sizes])
             return await ServiceCountBench.RunAsync(sizes);
+        if (arguments is ["access", ..])
+            return await AccessBench.RunAsync((int)(Number(arguments, 1) ?? 100));
         var (rounds, turn) = ((int)(Number(arguments, 0) ?? 100), TimeSpan.FromSeconds(Number(arguments, 1) ?? 0.1));
         await using var orch = await HostPair.StartAsync("orch", ServiceStart.OrchDaemon);
         await using var docker = await HostPair.StartAsync("docker", ServiceStart.DockerDaemon);
@@ -43,7 +45,7 @@ internal static class NetworkBench
     private static double? Number(string[] arguments, int at) =>
         at < arguments.Length ? double.Parse(arguments[at], CultureInfo.InvariantCulture) : null;
 
-    private static async Task CompareAsync((NetworkPath Ours, NetworkPath Peer)[] pairs, int rounds, TimeSpan turn, string folder)
+    internal static async Task CompareAsync((NetworkPath Ours, NetworkPath Peer)[] pairs, int rounds, TimeSpan turn, string folder)
     {
         var paths = pairs.SelectMany(pair => (NetworkPath[])[pair.Peer, pair.Ours]).Distinct().ToList();
         (string Name, string Unit, Func<NetworkPath, Task<PathLoad>> Start)[] loads =

@@ -24,6 +24,9 @@ internal sealed class NetworkWorld : IAsyncDisposable
     internal static readonly IPAddress HostAddress = IPAddress.Parse("198.51.100.1");
     internal static readonly IPAddress OutsideAddress = IPAddress.Parse("198.51.100.2");
 
+    /// <summary>Stands in for a cloud's metadata service. A test may give it to the outside.</summary>
+    internal static readonly IPAddress MetadataAddress = IPAddress.Parse("198.51.100.254");
+
     private readonly List<IAsyncDisposable> services = [];
     private readonly bool ownsNamespaces;
     private readonly PluginHost plugins;
@@ -220,7 +223,7 @@ internal sealed class NetworkWorld : IAsyncDisposable
         var options = new NetworkOptions
         {
             InstanceId = Id, ExecRoot = Path.Combine(Root, "run"), DataRoot = Path.Combine(Root, "data"), HostNetnsPath = HostNs,
-            Plugins = plugins, Conditions = Conditions, SystemBus = SystemBus,
+            Plugins = plugins, Conditions = Conditions, SystemBus = SystemBus, MetadataAddresses = [MetadataAddress],
         };
         Networks = await HostNetworks.OpenAsync(options, Shim, Time, NullLogger<HostNetworks>.Instance);
     }

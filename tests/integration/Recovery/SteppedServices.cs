@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using Orchestrator.Runtime;
 using Orchestrator.Runtime.Spec;
+using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Engine.Containers;
 using Orchestrator.Worker.Images;
 using Orchestrator.Worker.Network;
@@ -119,6 +120,8 @@ internal sealed class SteppedNetworks(INetworks real, StepGate gate) : INetworks
     public Task<ClientActivity> ReadClientsAsync(string sandboxId, CancellationToken stop) => real.ReadClientsAsync(sandboxId, stop);
 
     public Task<ServiceTableResult> ApplyServicesAsync(ServiceTable table, CancellationToken stop) => real.ApplyServicesAsync(table, stop);
+
+    public Task ApplyAccessAsync(AccessTable table, CancellationToken stop) => real.ApplyAccessAsync(table, stop);
 
     public Task ApplyTunnelsAsync(TunnelTable table, CancellationToken stop) => real.ApplyTunnelsAsync(table, stop);
 

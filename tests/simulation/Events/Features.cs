@@ -1,4 +1,7 @@
+using System.Net;
+using Orchestrator.Manager.Access.Dispatch;
 using Orchestrator.Manager.Disks.Dispatch;
+using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Floating;
 using Orchestrator.Manager.State.Nodes;
@@ -9,6 +12,7 @@ using Orchestrator.Shared.Model.Users;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Tests.Simulation.Advice;
 using Orchestrator.Tests.Simulation.Histories;
+using Orchestrator.Worker.Network.Access;
 using static Orchestrator.Tests.Simulation.Advice.AdviceLab;
 
 namespace Orchestrator.Tests.Simulation.Events;
@@ -52,6 +56,7 @@ internal static class Features
         new("quotas", LimitAsync, Sync(NodesKnowTheQuota)),
         new("previews", lab => lab.DeployAsync($"web: {{{Sleeper}}}", flags: "--expire 7d"),
             Sync(lab => Assert.Equal((true, 1), (lab.State.Lifetimes.ContainsKey("app"), Running(lab).Count)))),
+        new("who may connect", lab => lab.DeployAsync($"web: {{{Sleeper}}}, db: {{{Sleeper}, x-orch: {{allow: [web]}}}}"), Sync(IsClosed)),
     ];
 
     /// <summary>The containers of the stack <c>app</c> on all hosts that are on, whatever the managers believe.</summary>
@@ -66,6 +71,21 @@ internal static class Features
         check(lab);
         return Task.CompletedTask;
     };
+
+    /// <summary>The table of a new leader closes the database at each of its addresses, and admits each address of its client.</summary>
+    private static void IsClosed(AdviceLab lab)
+    {
+        var directory = new AccessDirectory();
+        directory.Follow(ClusterState.Empty, lab.State);
+        var policy = new AccessPolicy(directory.Rows.CompareWith(AccessRows.Empty)!.Added);
+        var (db, web) = (Assert.Single(AddressesOf("app_db")), Assert.Single(AddressesOf("app_web")));
+        Assert.Equal((null, "app_db"), (policy.FindRefusing(web, db)?.Name, policy.FindRefusing(IPAddress.Parse("10.0.0.254"), db)?.Name));
+
+        IEnumerable<IPAddress> AddressesOf(string service) =>
+            from task in lab.State.Tasks.OfService(lab.State.ServiceIndex.Named(service)!.Id)
+            where task is { DesiredState: TaskState.Running, Status.State: TaskState.Running }
+            select IPAddress.Parse(task.NetworksAttachments[0].Addresses[0].Split('/')[0]);
+    }
 
     private static VolumeBackupPolicy BackupOfPrimary(AdviceLab lab) =>
         VolumeAssignments.For(lab.State, lab.Primary.Id).Single(one => one.Volume.Name == Volume).Volume.Policy.Backup!;

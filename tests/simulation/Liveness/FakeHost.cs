@@ -116,6 +116,8 @@ internal sealed class FakeHost : ITaskExecutor
 
     public Task EnsureNetworksAsync(IReadOnlyList<Network> networks, CancellationToken stop) => Task.CompletedTask;
 
+    public Task ApplyAccessAsync(AccessTable table, CancellationToken stop) => Task.CompletedTask;
+
     public async Task ApplyEndpointsAsync(EndpointTable table, CancellationToken stop)
     {
         if (Lag != TimeSpan.Zero)

@@ -94,7 +94,9 @@ internal sealed class ServiceText
         if (service.Endpoint.Ports.Count > 0)
             Line("Ports:");
         foreach (var port in service.Endpoint.Ports)
-            Line($" PublishedPort = {port.PublishedPort}\n  Protocol = {port.Protocol}\n  TargetPort = {port.TargetPort}\n  PublishMode = {port.PublishMode}{(string.IsNullOrEmpty(port.HostIp) ? "" : "\n  HostIp = " + port.HostIp)}");
+            Line($" PublishedPort = {port.PublishedPort}\n  Protocol = {port.Protocol}\n  TargetPort = {port.TargetPort}\n  PublishMode = {port.PublishMode}{(string.IsNullOrEmpty(port.HostIp) ? "" : "\n  HostIp = " + port.HostIp)}{(port.Allow.Count == 0 ? "" : "\n  Allow = " + string.Join(' ', port.Allow))}");
+        if (spec.Orch?.Allow is [_, ..] allowed)
+            Line($"Allow:\t\t{string.Join(' ', allowed)}");
         Block("Routes:", RouteLabels.Effective(spec, null).Routes.Select(route => $" {route.Host}{route.Path}" + string.Concat(
             RouteText.Options(route).Where(option => option.Key is not ("host" or "path")).Select(o => $"\n  {o.Key} = {o.Value}"))));
         if (spec.Orch?.StableAddresses == true)

@@ -5,14 +5,16 @@ using Orchestrator.Shared.Settings;
 
 namespace Orchestrator.Cli.Commands.Services;
 
-/// <summary>The flags for a service's readiness check and stable addresses.</summary>
+/// <summary>The flags for a service's readiness check, its stable addresses and the services that may connect to it.</summary>
 internal sealed class MemberFlags
 {
     private readonly SettingFlags<HealthConfig> readiness =
         new(ReadinessLabels.Table, offSwitch: Flags.Switch("--no-readiness", "Remove the readiness check"));
     private readonly Option<string?> addresses = Flags.Text("--addresses", "Whether each replica keeps its IP addresses (stable, dynamic)");
+    private readonly Option<string[]> allow = Flags.List("--allow", "Admit only these services, in place of the present list", "service");
+    private readonly Option<bool> noAllow = Flags.Switch("--no-allow", "Admit every task on the service's networks");
 
-    internal IEnumerable<Option> All => [.. readiness.All, addresses];
+    internal IEnumerable<Option> All => [.. readiness.All, addresses, allow, noAllow];
 
     /// <summary>An extension without a setting removes the old one; none at all would keep it.</summary>
     internal ServiceSpec Apply(Invocation call, ServiceSpec spec)
@@ -24,6 +26,11 @@ internal sealed class MemberFlags
             spec = spec with { Orch = (spec.Orch ?? new()) with { StableAddresses = choice == KeptAddresses.Stable } };
         }
 
+        var allowed = call.Get(allow) ?? [];
+        if (allowed.Length > 0 && call.Get(noAllow))
+            throw new CommandException($"{allow.Name} and {noAllow.Name} contradict each other: use one of them");
+        if (allowed.Length > 0 || call.Get(noAllow))
+            spec = spec with { Orch = (spec.Orch ?? new()) with { Allow = [.. allowed.Distinct().Order(StringComparer.Ordinal)] } };
         return readiness.Apply(call, spec);
     }
 }

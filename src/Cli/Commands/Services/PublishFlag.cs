@@ -6,6 +6,7 @@ namespace Orchestrator.Cli.Commands.Services;
 
 /// <summary>
 /// <c>--publish</c>: <c>[127.0.0.1:]8080:80/tcp</c>, or <c>published=8080,target=80,protocol=tcp,mode=ingress,host_ip=127.0.0.1</c>.
+/// The long form may have <c>allow=ADDRESS</c> several times.
 /// </summary>
 internal static class PublishFlag
 {
@@ -21,10 +22,11 @@ internal static class PublishFlag
         var protocol = fields.OneOf("protocol", "tcp", "udp", "sctp") ?? "tcp";
         var mode = fields.OneOf("mode", "ingress", "host") ?? "ingress";
         var address = fields.Parse("host_ip", PortSpecs.HostAddress);
+        var (hasAddress, allow) = (fields.Get("host_ip") is not null, fields.All("allow") is [_, ..] clients ? clients : null);
         fields.Check();
         var parsed = PortSpecs.Parse($"{published}:{target}", published ?? "", target, protocol);
         return parsed.Error is null
-            ? [.. parsed.Value.Select(p => p with { PublishMode = mode, HostIp = address })]
+            ? [.. parsed.Value.Select(p => PortSpecs.WithClients(p with { PublishMode = mode, HostIp = address }, hasAddress, allow))]
             : throw new CommandException(parsed.Error);
     }
 }

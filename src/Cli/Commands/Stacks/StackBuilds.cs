@@ -76,7 +76,9 @@ internal sealed class StackBuilds(Invocation call, ComposeFile file, string stac
 
     private List<string> ListFlags(List<ComposeService> services)
     {
-        var hasNamedTag = file.ExpireAfter is null && services.Exists(one => one.Image is not null || one.Build!.Tags.Count > 0);
+        if (file.ExpireAfter is not null)
+            return [BuildExtras.ForDeploy, BuildExtras.DisposableTags, BuildExtras.ForPreview];
+        var hasNamedTag = services.Exists(one => one.Image is not null || one.Build!.Tags.Count > 0);
         return hasNamedTag ? [BuildExtras.ForDeploy] : [BuildExtras.ForDeploy, BuildExtras.DisposableTags];
     }
 

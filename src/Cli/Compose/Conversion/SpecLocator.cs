@@ -81,6 +81,7 @@ internal sealed class SpecLocator(ComposeFile file, string stack)
         .. Locate(CanaryOptions.Table), .. Locate(ScheduleOptions.Table), .. Locate(AutoscaleOptions.Table),
         ("Orch.RunsBeforeDeploy", ["x-orch.run"]),
         ("Orch.RunsAtEveryDeploy", ["x-orch.run"]),
+        ("Orch.Allow", ["x-orch.allow"]),
         ("Orch.Timeout", ["x-orch.timeout"]),
         ("Orch.StableAddresses", ["x-orch.addresses"]),
         ("Labels", ["deploy.labels"]),

@@ -161,6 +161,7 @@ internal static class StackConversion
             .Select(r => ComposeRoute.RenameSecrets(r.Route, key => payloads.Secrets.GetValueOrDefault(key, key)))
             .Select(route => ComposeRoute.RenamePage(route, key => payloads.Configs.GetValueOrDefault(key, key)))],
         Canary = service.Canary,
+        Allow = service.Allow?.ListNames(stack, service.Name) ?? [],
         StableAddresses = service.StableAddresses,
         RunsBeforeDeploy = service.RunsBeforeDeploy,
         RunsAtEveryDeploy = service.RunsAtEveryDeploy,

@@ -126,7 +126,11 @@ internal static class ComposeMerge
             _ => static node => node is ScalarNode scalar ? scalar.Text : null,
         };
         var replaced = over.Items.Select(identity).OfType<string>().ToHashSet(StringComparer.Ordinal);
-        return over with { Items = [.. under.Items.Where(i => identity(i) is not { } id || !replaced.Contains(id)), .. over.Items] };
+        return over with { Items = [.. under.Items.Where(i => identity(i) is not { } id || Stays(i, id)), .. over.Items] };
+
+        // A port with "allow" stays for the parser, which joins the two entries.
+        bool Stays(ComposeNode item, string id) =>
+            !replaced.Contains(id) || (path[^1] == "ports" && (item as MappingNode)?.Find(ComposeNames.Extension) is not null);
     }
 
     private static string? PortIdentity(ComposeNode node) => node switch

@@ -41,6 +41,7 @@ internal sealed class ComposeFileParser(ParserContext context)
             CountUses(services, volumes, networks, [.. secrets, .. configs]);
             services = MigrationDependencies.Add(new DependencyChecks(leftOut, problems).Check(services));
             PeerReferences.Check(services, leftOut, problems);
+            services = AllowParser.Resolve(services, leftOut, problems);
             payloads.Check("secrets", "secret", services, s => s.Secrets, secrets);
             payloads.Check("configs", "config", services, s => s.Configs, configs);
             payloads.CheckEmpty("secrets", secrets, dialect?.Value);

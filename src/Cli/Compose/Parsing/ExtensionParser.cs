@@ -48,6 +48,7 @@ internal static class ExtensionParser
         service = WithMemberSettings(map, service) with
         {
             Routes = RouteParser.Read(map),
+            Allow = AllowParser.ReadServices(map),
             Canary = SettingParser.Read(map, CanaryOptions.Table),
             Schedule = SettingParser.Read(map, ScheduleOptions.Table),
             Autoscale = SettingParser.Read(map, AutoscaleOptions.Table),

@@ -31,7 +31,7 @@ internal sealed class PreStartJobs(ParserContext context, IReadOnlyList<ComposeS
             }
 
             CountCopy(service);
-            jobs.Add(WithHook(template, step) with { Name = name, DependsOn = needs });
+            jobs.Add(WithHook(template, step) with { Name = name, DependsOn = needs, HookOf = service.Name });
             CopyMountSettings(service, name);
             needs = [.. service.DependsOn, new(name, step.At, DependencyCondition.Completed, Restart: true, Required: true)];
         }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Networking;
 
 namespace Orchestrator.Cli.Compose.Values;
 
@@ -21,8 +22,10 @@ internal static class PortSpecs
         var published = colon < 0 ? "" : spec[..colon];
         var address = published.LastIndexOf(':') is >= 0 and var end ? published[..end] : null;
         var parsed = Short(text, published[(address is null ? 0 : address.Length + 1)..], spec[(colon + 1)..], protocol);
-        if (parsed.Error is not null || string.IsNullOrEmpty(address))
-            return parsed; // ':80:80' is what '${ADDRESS:-}:80:80' gives
+        if (parsed.Error is not null)
+            return parsed;
+        if (string.IsNullOrEmpty(address)) // ':80:80' is what '${ADDRESS:-}:80:80' gives
+            return new([.. parsed.Value.Select(AllowedClients.WithDefault)], null);
         var host = HostAddress(address);
         return host.Error is null
             ? new([.. parsed.Value.Select(p => p with { HostIp = host.Value })], null)
@@ -51,6 +54,12 @@ internal static class PortSpecs
             return Not($"port '{text}' has ranges of different length: {outside.Count} published for {inside.Count} of the container");
         return Make(inside, outside, protocol);
     }
+
+    /// <summary>Completes a port of the long form.</summary>
+    /// <param name="hasAddress">The text has an address, if only that for all addresses.</param>
+    /// <param name="allow">Null: the text has none.</param>
+    internal static PortConfig WithClients(PortConfig port, bool hasAddress, IReadOnlyList<string>? allow) =>
+        allow is not null ? port with { Allow = allow } : hasAddress ? port : AllowedClients.WithDefault(port);
 
     /// <summary>The host address on which a port is published, with or without brackets; null means all addresses.</summary>
     internal static Parsed<string?> HostAddress(string text)

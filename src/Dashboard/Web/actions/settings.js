@@ -81,6 +81,7 @@ export function setPorts(service) {
     const text = port => [
         port.PublishedPort && `published=${port.PublishedPort}`, `target=${port.TargetPort}`, `protocol=${port.Protocol ?? 'tcp'}`,
         `mode=${port.PublishMode ?? 'ingress'}`, port.HostIp && `host_ip=${port.HostIp}`,
+        ...(port.Allow ?? []).map(entry => `allow=${entry}`),
     ].filter(Boolean).join(',');
     askToUpdate(service, {
         title: `Change the ports of ${service.Spec.Name}`,

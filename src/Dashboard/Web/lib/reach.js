@@ -19,6 +19,17 @@ export function between(from, to, networks) {
     return networks.filter(network => shared.has(network.Id) || shared.has(network.Name));
 }
 
+/** The entries of a service's "allow"; undefined if every task on its networks may connect. */
+export const allowOf = service => service.Spec.Orch?.Allow;
+
+/** Whether one service's "allow" admits the other. A service in another one's network namespace shares that one's addresses. */
+export function admits(to, from) {
+    const names = [...live.services.values()]
+        .filter(one => one === from || one.Spec.TaskTemplate.ContainerSpec?.Orch?.NetworkOf === from.Spec.Name).map(one => one.Spec.Name);
+    const isNamed = entry => names.some(name => entry.endsWith('*') ? name.startsWith(entry.slice(0, -1)) : name === entry);
+    return allowOf(to)?.some(isNamed) ?? true;
+}
+
 /** Every published port: { port, service }. */
 export const published = () => [...live.services.values()]
     .flatMap(service => (service.Endpoint?.Ports ?? service.Spec.EndpointSpec?.Ports ?? []).filter(port => port.PublishedPort)

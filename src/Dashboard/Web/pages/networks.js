@@ -2,13 +2,13 @@
 import { get, remove } from '../lib/api.js';
 import { followed } from '../lib/events.js';
 import { live } from '../lib/live.js';
-import { between, namesOn, networksOf, published, servicesOn } from '../lib/reach.js';
+import { admits, between, namesOn, networksOf, published, servicesOn } from '../lib/reach.js';
 import { mayAdminister } from '../lib/session.js';
 import { quote } from '../lib/shell.js';
 import { isRunning } from '../lib/slots.js';
 import { slotsOf } from '../lib/tasks.js';
 import { h } from '../lib/view.js';
-import { openOn, portAddress } from '../parts/addresses.js';
+import { openOn, openTo, portAddress } from '../parts/addresses.js';
 import { command } from '../parts/command.js';
 import { ask } from '../parts/dialog.js';
 import { card, errorNote, head, serviceLink } from '../parts/layout.js';
@@ -38,6 +38,7 @@ const link = service => serviceLink(service.Spec.Name);
 const ports = () => table('published', published(), [
     { name: 'Address', by: ({ port }) => port.PublishedPort, show: ({ port, service }) => portAddress(service, port) },
     { name: 'Open on', by: ({ port }) => openOn(port), show: ({ port }) => openOn(port) },
+    { name: 'Open to', by: ({ port }) => openTo(port), show: ({ port }) => openTo(port) },
     {
         name: 'Service', by: ({ service }) => service.Spec.Name,
         show: ({ port, service }) => h('span', link(service), `, port ${port.TargetPort}`),
@@ -55,8 +56,9 @@ function reach(view, page) {
         return h('p.empty', 'There are fewer than two services.');
     const from = live.services.get(page.from) ?? services.find(service => networksOf(service).length > 0) ?? services[0];
     const others = services.filter(service => service !== from)
-        .map(service => ({ service, shared: between(from, service, page.networks) }));
-    const near = others.find(({ shared }) => shared.length > 0);
+        .map(service => ({ service, shared: between(from, service, page.networks), isAdmitted: admits(service, from) }));
+    const isReachable = ({ shared, isAdmitted }) => shared.length > 0 && isAdmitted;
+    const near = others.find(isReachable);
     const task = slotsOf(from).find(slot => isRunning(slot.task))?.task;
     return [
         h('label.choice', 'From ', h('select', { onchange: event => {
@@ -66,8 +68,9 @@ function reach(view, page) {
         table('reach', others, [
             { name: 'To', by: ({ service }) => service.Spec.Name, show: ({ service }) => link(service) },
             {
-                name: 'Reachable', by: ({ shared }) => shared.length > 0 ? 0 : 1,
-                show: ({ shared }) => shared.length > 0 ? h('span.tag.runs', 'yes') : h('span.tag', 'no'),
+                name: 'Reachable', by: other => isReachable(other) ? 0 : 1,
+                show: other => isReachable(other) ? h('span.tag.runs', 'yes')
+                    : h('span.tag', other.shared.length > 0 ? 'not allowed' : 'no'),
             },
             {
                 name: 'DNS names', show: ({ service, shared: [network] }) =>
@@ -79,7 +82,7 @@ function reach(view, page) {
             },
         ], { key: ({ service }) => service.ID, label: `Connectivity from ${from.Spec.Name}`, empty: '' }),
         h('div.body', h('p.soft', near ? 'Every port that the service listens on is reachable. You do not need to publish it.'
-            : 'To connect two services, attach both to the same network:'),
+            : 'To connect two services, attach both to the same network. If the other one has "allow", name this one there too.'),
             near ? task && command(
                 `orch exec ${quote(task.ID.slice(0, 12))} nslookup ${quote(namesOn(near.service, near.shared[0].Id)[0])}`)
                     : command(`orch service update --network-add NETWORK ${quote(from.Spec.Name)}`)),

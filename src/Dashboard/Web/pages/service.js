@@ -7,6 +7,7 @@ import { outputLog } from '../lib/logsources.js';
 import { go } from '../lib/navigation.js';
 import { servicePath, stackPath, taskPath } from '../lib/paths.js';
 import { poll } from '../lib/poll.js';
+import { allowOf, networksOf } from '../lib/reach.js';
 import { mayChange } from '../lib/session.js';
 import { hasEnded, hasFailed, isRunning } from '../lib/slots.js';
 import { stackOf } from '../lib/stacks.js';
@@ -16,7 +17,7 @@ import { findService, nodeName, slotsOf, taskName, withTaskNames } from '../lib/
 import { followUsage } from '../lib/usage.js';
 import { h } from '../lib/view.js';
 import { capitalized, count, short } from '../lib/words.js';
-import { addresses, openOn, portAddress, publishedPorts, routesOf } from '../parts/addresses.js';
+import { addresses, openOn, openTo, portAddress, publishedPorts, routesOf } from '../parts/addresses.js';
 import { autoscaling } from '../parts/autoscale.js';
 import { facts } from '../parts/facts.js';
 import { followHistory } from '../parts/history.js';
@@ -132,16 +133,23 @@ function overview(service, usage, traffic, networkName) {
     ];
 }
 
+function whoMayConnect(service) {
+    const others = allowOf(service)?.filter(name => name !== service.Spec.Name);
+    return !others ? 'Every task on its networks.'
+        : ['Only its own replicas and routes', others.map(name => [', ', h('code', { key: name }, name)]), '.'];
+}
+
 function network(service, networkName) {
     const rows = [
         ...publishedPorts(service).map(port => [`Port ${port.PublishedPort}/${port.Protocol ?? 'tcp'}`, [
-            portAddress(service, port), ` forwards to port ${port.TargetPort}. It is open on ${openOn(port)}.`,
+            portAddress(service, port), ` forwards to port ${port.TargetPort}. It is open on ${openOn(port)}, to ${openTo(port)}.`,
         ]]),
         ...(service.Endpoint?.VirtualIPs ?? []).filter(address => networkName(address.NetworkID) !== 'ingress').map(address => [
             networkName(address.NetworkID),
             ['Other services reach it as ', h('code', service.Spec.Name),
                 address.Addr && [' or ', h('code', address.Addr.split('/')[0])], '.'],
         ]),
+        ...networksOf(service).length > 0 ? [['Who may connect', whoMayConnect(service)]] : [],
     ];
     return rows.length > 0 ? facts(rows) : h('p.empty', 'This service publishes no ports and shares no network with other services.');
 }

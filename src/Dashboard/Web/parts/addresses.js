@@ -33,6 +33,10 @@ export function openOn(port) {
         : `the node with the address ${address}${port.PublishMode === 'host' ? ', if it runs a task' : ''}`;
 }
 
+/** The clients that may connect to a published port. */
+export const openTo = ({ Allow: allow }) =>
+    allow ? `only ${allow.map(entry => entry === 'private' ? 'private addresses' : entry).join(', ')}` : 'every client';
+
 /** A port that is open on every node is shown on the one that the dashboard is connected to. */
 export function portAddress(service, port) {
     const node = port.PublishMode === 'host' ? live.tasksOf(service.ID).find(isRunning)?.NodeID : status.info.value?.Swarm?.NodeID;

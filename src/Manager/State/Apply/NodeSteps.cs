@@ -90,6 +90,7 @@ internal static class NodeSteps
                 HasGlusterFs = draft.Has(ApplyChanges.SharedFolders) ? command.Description.HasGlusterFs : null,
                 LacksGlusterServer = draft.Has(ClusterCapabilities.FolderServers) ? command.Description.LacksGlusterServer : null,
                 NeedsVrrp2 = draft.Has(ClusterCapabilities.VrrpNeeds) ? command.Description.NeedsVrrp2 : null,
+                HostAddresses = draft.Has(ClusterCapabilities.StoredAccess) ? command.Description.HostAddresses : [],
                 CsiInfo = draft.Has(ApplyChanges.ClusterVolumes) ? command.Description.CsiInfo : [],
                 UsedRanges = draft.Has(ApplyChanges.ComposeNetworks)
                     ? command.Description.UsedRanges

@@ -95,7 +95,8 @@ internal static class ServiceSteps
 
     private static EndpointSpec? KeepAddresses(EndpointSpec? endpoint, IReadOnlyList<PortConfig> old)
     {
-        var bound = old.Where(p => p.HostIp is not null).GroupBy(p => (p.PublishedPort, p.TargetPort, p.Protocol, p.PublishMode))
+        var bound = old.Where(p => p.HostIp is not null || p.Allow.Count > 0)
+            .GroupBy(p => (p.PublishedPort, p.TargetPort, p.Protocol, p.PublishMode))
             .ToDictionary(g => g.Key, g => new Queue<PortConfig>(g));
         if (endpoint is null || bound.Count == 0)
             return endpoint;
@@ -103,10 +104,10 @@ internal static class ServiceSteps
         foreach (var port in endpoint.Ports)
         {
             // The same port can be published on several addresses: each entry gets one of them back.
-            var left = port.HostIp is null
+            var left = port is { HostIp: null, Allow.Count: 0 }
                 ? bound.GetValueOrDefault((port.PublishedPort, port.TargetPort, port.Protocol, port.PublishMode))
                 : null;
-            ports.Add(left is { Count: > 0 } ? port with { HostIp = left.Dequeue().HostIp } : port);
+            ports.Add(left is not null && left.TryDequeue(out var kept) ? port with { HostIp = kept.HostIp, Allow = kept.Allow } : port);
         }
 
         return endpoint with { Ports = ports };

@@ -1,5 +1,7 @@
+using Orchestrator.Manager.Access.State;
 using Orchestrator.Manager.State.Replay;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Networking;
 
 namespace Orchestrator.Manager.State.Apply;
@@ -14,6 +16,7 @@ internal static class SpecReferences
 
     internal static ServiceSpec Resolve(Draft draft, ServiceSpec spec, string where)
     {
+        spec = draft.Has(ClusterCapabilities.StoredAccess) ? spec : AccessAdmission.WithoutRules(spec);
         var wanted = spec.TaskTemplate.Networks.Count > 0 ? spec.TaskTemplate.Networks : spec.Networks;
         var networks = new List<NetworkAttachmentConfig>();
         foreach (var attachment in wanted)

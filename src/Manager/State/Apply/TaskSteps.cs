@@ -216,8 +216,9 @@ internal static class TaskSteps
         ? TimeSpan.Zero
         : TimeSpan.FromTicks(Math.Min(stored.RanFor.Ticks + Math.Max(0, (reported.Timestamp - stored.Timestamp).Ticks), MaxRunTicks));
 
+    /// <summary>Without <c>allow</c>, so that a change of it replaces no task.</summary>
     internal static IReadOnlyList<PortConfig> HostPorts(ServiceSpec spec) =>
-        TaskCompaction.Compact((spec.EndpointSpec?.Ports ?? []).Where(p => p.PublishMode == "host"));
+        TaskCompaction.Compact((spec.EndpointSpec?.Ports ?? []).Where(p => p.PublishMode == "host").Select(p => p with { Allow = [] }));
 
     private static string TaskName(string service, NewTask plan) =>
         plan.NodeId.Value is { Length: > 0 } node

@@ -1,3 +1,4 @@
+using Orchestrator.Manager.Access.State;
 using Orchestrator.Manager.Backups.State;
 using Orchestrator.Manager.Previews.State;
 using Orchestrator.Manager.Routes.State;
@@ -50,7 +51,7 @@ internal static class Preflight
             CreateRegistryToken create => RegistryValidation.Check(create.Token),
             _ => [],
         };
-        problems = [.. problems, .. BackupAdmission.Check(state, command)];
+        problems = [.. problems, .. BackupAdmission.Check(state, command), .. AccessAdmission.Check(state, command)];
         if (WireGuardChecks.Check(state, command) is { Count: > 0 } unencrypted)
             problems = [.. problems, .. unencrypted];
         if (problems.Count == 0)

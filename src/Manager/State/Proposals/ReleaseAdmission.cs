@@ -1,3 +1,4 @@
+using Orchestrator.Manager.Access.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Hosting;
@@ -19,6 +20,7 @@ internal static class ReleaseAdmission
                 state.Nodes.GetValueOrDefault(update.Id)?.Description is { } about ? RefuseManager(state, about) : null,
             _ => null,
         };
+        reason ??= command is JoinNode { Node.Description: not null } join ? AccessAdmission.RefuseNode(state, join.Node) : null;
         return reason is null ? null : new(RefusalKind.Invalid, [new("", reason)]);
     }
 

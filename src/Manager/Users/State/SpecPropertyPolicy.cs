@@ -25,10 +25,10 @@ internal static class SpecPropertyPolicy
         [typeof(ReplicatedJobMode)] = "MaxConcurrent TotalCompletions",
         [typeof(UpdateConfig)] = "Parallelism Delay FailureAction Monitor MaxFailureRatio Order",
         [typeof(EndpointSpec)] = "Mode Ports",
-        [typeof(PortConfig)] = "Name Protocol TargetPort PublishedPort? PublishMode HostIp?",
+        [typeof(PortConfig)] = "Name Protocol TargetPort PublishedPort? PublishMode HostIp? Allow",
         [typeof(NetworkAttachmentConfig)] = "Target? Aliases? DriverOpts?",
         [typeof(ServiceExtension)] =
-            "DependsOn Canary Schedule Autoscale StableAddresses Routes RunsBeforeDeploy RunsAtEveryDeploy Timeout",
+            "DependsOn Canary Schedule Autoscale StableAddresses Routes RunsBeforeDeploy RunsAtEveryDeploy Timeout Allow",
         [typeof(ServiceDependency)] = "Service? Condition Restart Optional",
         [typeof(CanaryConfig)] = Properties(CanaryOptions.Table.Keys),
         [typeof(JobSchedule)] = Properties(ScheduleOptions.Table.Keys),

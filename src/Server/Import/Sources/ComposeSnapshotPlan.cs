@@ -145,7 +145,7 @@ internal static class ComposeSnapshotPlan
             });
         }
 
-        return [.. ports.OrderBy(p => p.PublishedPort).ThenBy(p => p.TargetPort)];
+        return [.. ports.Select(AllowedClients.WithDefault).OrderBy(p => p.PublishedPort).ThenBy(p => p.TargetPort)];
     }
 
     /// <summary>From entries such as <c>db:service_healthy:false</c>, which Compose writes since its version 2.</summary>

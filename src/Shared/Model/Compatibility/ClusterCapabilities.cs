@@ -65,6 +65,15 @@ public static class ClusterCapabilities
         StoredProperties = ["(kind=volume-restore-cancel)"],
     });
 
+    /// <summary>The members that say who may connect. An older manager would drop them.</summary>
+    public static ClusterCapability StoredAccess { get; } = Add(new("who may connect", Release16, CapabilityScope.Managers)
+    {
+        StoredProperties = ["Orch.Allow", "Ports[].Allow", "Port.Allow", "HostPorts[].Allow", "Description.HostAddresses"],
+    });
+
+    /// <summary>An older node would admit every client.</summary>
+    public static ClusterCapability AccessRules { get; } = Add(new("\"allow\"", Release16, CapabilityScope.AllNodes));
+
     /// <summary>A download's progress, a former primary's late writes, and the growth of a shared folder beyond a limit.</summary>
     public static ClusterCapability VolumeObservations { get; } = Add(new("a volume's observations", Release16, CapabilityScope.Managers)
     {

@@ -20,6 +20,9 @@ public sealed record BuildExtras
     /// <summary>The deploy has made up the tags, or they are a preview's. It is empty, like <see cref="ForDeploy"/>.</summary>
     public const string DisposableTags = "disposable";
 
+    /// <summary>The deploy is a preview's. It is empty, like <see cref="ForDeploy"/>.</summary>
+    public const string ForPreview = "preview";
+
     /// <summary>Values by the name that <c>RUN --mount=type=secret,id=NAME</c> uses.</summary>
     public IReadOnlyDictionary<string, byte[]> Secrets { get; init => field = value ?? none; } = none;
 

@@ -6,7 +6,7 @@ namespace Orchestrator.Shared.Model.Formats;
 public static class AddressScope
 {
     /// <summary>With the range of carrier-grade NAT, which VPNs such as Tailscale use.</summary>
-    private static readonly IPNetwork[] PrivateRanges =
+    public static IReadOnlyList<IPNetwork> PrivateRanges { get; } =
     [
         .. "10.0.0.0/8 100.64.0.0/10 127.0.0.0/8 169.254.0.0/16 172.16.0.0/12 192.168.0.0/16 ::1/128 fc00::/7 fe80::/10".Split(' ')
             .Select(range => IPNetwork.Parse(range)),

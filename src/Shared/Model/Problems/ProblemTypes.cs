@@ -257,6 +257,9 @@ public static partial class ProblemTypes
     public static ProblemType RouteUnprotected { get; } = Loss(
         "has removed protection from route {name}{path}", "route {name}{path} is served without {protections}", DeployAllFiles);
 
+    public static ProblemType AllowRemoved { get; } = Loss(
+        "has removed \"allow\" from service {name}", "service {name} admits {opened}", DeployAllFiles);
+
     public static ProblemType HostRemoved { get; } = Loss("has removed the host name {name}", "no route serves {name}");
 
     public static ProblemType FileDropped { get; } = Loss(
@@ -281,7 +284,8 @@ public static partial class ProblemTypes
 
     /// <summary>Whether the loss refuses a change about which nobody can be asked. The others only warn a script.</summary>
     public static bool NeedsConsent(ProblemType loss) =>
-        new[] { BackupsEnded, StandbysRemoved, RouteUnprotected, StackUnprotected, FileDropped, DatabaseDowngraded }.Contains(loss);
+        new[] { BackupsEnded, StandbysRemoved, RouteUnprotected, AllowRemoved, StackUnprotected, FileDropped, DatabaseDowngraded }
+            .Contains(loss);
 
     public static ProblemType MigrationLasts { get; } = Add(new(
         Warning, "migration {name} has not finished", "it has been running since {since}, and blocks every other change to its stack")

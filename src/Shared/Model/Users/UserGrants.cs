@@ -21,6 +21,7 @@ public static class UserGrants
     public const string HostResources = "host-resources";
     public const string Image = "image";
     public const string LogDriver = "log-driver";
+    public const string Metadata = "metadata";
     public const string Middleware = "middleware";
     public const string Network = "network";
     public const string Port = "port";
@@ -43,7 +44,7 @@ public static class UserGrants
     [
         $"{Alias}:NAME", $"{Auth}:SERVICE", Backups, $"{Bind}:PATH", $"{ReadOnlyBind}:PATH", $"{Build}:REPOSITORY", $"{Capability}:NAME",
         $"{Config}:NAME", $"{DataFrom}:STACK", $"{Device}:PATH", HostNamespaces, HostResources, $"{Image}:REPOSITORY",
-        $"{LogDriver}:NAME", $"{Middleware}:NAME",
+        $"{LogDriver}:NAME", Metadata, $"{Middleware}:NAME",
         $"{Network}:NAME", $"{Port}:NUMBER", Privileged, RemoteSources, $"{Resource}:KIND", $"{Route}:HOST", $"{Secret}:NAME",
         SecurityOptions, Subnets, $"{Sysctl}:NAME", Traefik, $"{Volume}:NAME", VolumeDrivers,
     ];

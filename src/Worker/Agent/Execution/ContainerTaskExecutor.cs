@@ -68,6 +68,8 @@ internal sealed class ContainerTaskExecutor(
 
     public Task ApplyOverlayAsync(OverlayTable table, CancellationToken stop) => networks.ApplyTunnelsAsync(overlay.Convert(table), stop);
 
+    public Task ApplyAccessAsync(AccessTable table, CancellationToken stop) => networks.ApplyAccessAsync(table, stop);
+
     public Task ResetConnectionsAsync(IReadOnlyList<RemoteEndpoint> lost, CancellationToken stop) => networks.ResetConnectionsAsync(
         [.. lost.Select(one => new TunnelEndpoint(one.NetworkId.Value, IPAddress.Parse(one.Address), IPAddress.Parse(one.Peer)))], stop);
 

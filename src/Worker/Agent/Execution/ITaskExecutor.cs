@@ -23,6 +23,9 @@ internal interface ITaskExecutor
     /// </summary>
     Task EnsureNetworksAsync(IReadOnlyList<Shared.Model.Network> networks, CancellationToken stop);
 
+    /// <summary>Lets only those connect whom the table admits.</summary>
+    Task ApplyAccessAsync(AccessTable table, CancellationToken stop);
+
     /// <summary>Sets names, virtual addresses and published ports exactly as in the table.</summary>
     Task ApplyEndpointsAsync(EndpointTable table, CancellationToken stop);
 

@@ -171,6 +171,8 @@ internal static class TaskContainerPlan
         };
         if (assignment.IsPreview)
             labels[TaskLabels.Preview] = task.Id.Value;
+        if (assignment.ClosesMetadata)
+            labels[TaskLabels.NoMetadata] = task.Id.Value;
         if (task.JobIteration is { } iteration)
             labels[TaskLabels.JobIteration] = iteration.Index.ToString(CultureInfo.InvariantCulture);
         if (task.EarlierFailures is { } failures)

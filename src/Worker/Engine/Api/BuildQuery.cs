@@ -85,6 +85,8 @@ internal sealed class BuildQuery
             IsClassic = !hasSession && request.Query("classic") != "0",
             IsForDeploy = request.Http.Request.Query.ContainsKey(BuildExtras.ForDeploy),
             HasDisposableTags = request.Http.Request.Query.ContainsKey(BuildExtras.DisposableTags),
+            IsPreview = request.Http.Request.Query.ContainsKey(BuildExtras.ForPreview),
+            ClosesMetadata = request.Http.Request.Query.ContainsKey(BuildExtras.ForPreview),
             NoCache = request.Flag("nocache"),
             Quiet = request.Flag("q"),
             Pull = request.Flag("pull"),

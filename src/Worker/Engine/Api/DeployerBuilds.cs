@@ -29,6 +29,8 @@ internal static class DeployerBuilds
         {
             CacheScope = deployer.User.Id,
             IsForPreviews = deployer.Spec.Stacks.All(StackPattern.IsPattern),
+            IsPreview = build.IsPreview || deployer.Spec.Stacks.All(StackPattern.IsPattern),
+            ClosesMetadata = !UserGrants.Allow(deployer.Spec, UserGrants.Metadata),
             ContextMark = build.ContextMark is { } mark ? Mark(request, mark) : null,
             RefuseImage = deployer.RefuseImageUse,
             RemoteRefusal = RefuseRemote(deployer),

@@ -78,10 +78,12 @@ internal sealed class BuildStepRunner(ContainerServices services, string scratch
         var plan = ContainerNetworkPlan.Build(step.Host, null, [step.Id], networks, problems);
         if (problems.Count > 0)
             throw new InvalidContainerException(problems);
-        return plan.HostNetwork
-            ? null
-            : await services.Networks.AttachAsync(
-                new SandboxRequest { Id = step.Id, Hostname = Hostname(step), Endpoints = plan.Endpoints }, stop);
+        var request = new SandboxRequest
+        {
+            Id = step.Id, Hostname = Hostname(step), Endpoints = plan.Endpoints, IsPreview = step.IsPreview,
+            ClosesMetadata = step.ClosesMetadata,
+        };
+        return plan.HostNetwork ? null : await services.Networks.AttachAsync(request, stop);
     }
 
     private async Task<LaunchRequest> RequestAsync(BuildStep step, Sandbox? sandbox, string directory, string log, CancellationToken stop)

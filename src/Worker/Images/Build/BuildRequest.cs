@@ -122,6 +122,12 @@ internal sealed record BuildRequest
     /// <summary>The deployer has only previews, so no other stack gains from its cache.</summary>
     public bool IsForPreviews { get; init; }
 
+    /// <summary>The steps get a preview's packet rules.</summary>
+    public bool IsPreview { get; init; }
+
+    /// <summary>The steps must not reach a cloud's metadata service.</summary>
+    public bool ClosesMetadata { get; init; }
+
     /// <summary>Returns why the build may not use an image, or null; null: it may use all.</summary>
     public Func<string, string?>? RefuseImage { get; init; }
 

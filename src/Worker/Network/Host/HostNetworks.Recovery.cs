@@ -66,6 +66,7 @@ internal sealed partial class HostNetworks
         var work = new CleanUpWork();
         var file = store.LoadNetworks();
         kernel.Tunnels.Adopt(kernel.WireGuard.Adopt(stored));
+        access.Recover();
         sandboxes.Recover(live, work);
         if (store.LoadServices()?.WithDefaultAddress(hostAddress) is { } services)
         {
@@ -76,6 +77,7 @@ internal sealed partial class HostNetworks
             });
         }
 
+        kernel.Access.Follow(state); // after a reboot, before any port opens
         networks.Recover(file, work);
         tunnels.Recovered();
         var endpoints = state.Sandboxes.Values.SelectMany(sandbox => sandbox.Sandbox.Endpoints).Select(endpoint => endpoint.HoldId)

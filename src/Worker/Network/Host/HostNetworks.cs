@@ -5,6 +5,8 @@ using Orchestrator.Runtime.Client;
 using Orchestrator.Runtime.Network;
 using Orchestrator.Runtime.Wire;
 using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Protocol;
+using Orchestrator.Worker.Network.Access;
 using Orchestrator.Worker.Network.Bridge;
 using Orchestrator.Worker.Network.Drivers;
 using Orchestrator.Worker.Network.Kernel;
@@ -54,6 +56,7 @@ internal sealed partial class HostNetworks : INetworks, IAsyncDisposable
     private readonly ServiceAddresses addresses;
     private readonly ConntrackFlusher lost;
     private readonly ConnectionResetter resetter;
+    private readonly AccessUpdater access;
     private readonly PublishLoop publishing;
     private readonly EjectedBackends ejected;
     private readonly TimeProvider time;
@@ -77,6 +80,7 @@ internal sealed partial class HostNetworks : INetworks, IAsyncDisposable
         kernel.Tunnels.Applied = table => kernel.FastPath.FollowTunnels(table, state.Sandboxes.Values);
         lost = new ConntrackFlusher(kernel.Thread, FlushUnreplied, time, log);
         resetter = new ConnectionResetter(state, kernel, time, log);
+        access = new AccessUpdater(state, kernel, store, resetter);
         forwarding = new PortForwarding(state, kernel, store, lost.ScheduleFlush);
         ports = new PortReservations(state, kernel, forwarding, new PortShimClient(shim), log) { Conflicts = new(options.Conditions, log) };
         networks = new NetworkSetup(state, kernel, store, forwarding, log) { Pools = options.Pools };
@@ -141,10 +145,12 @@ internal sealed partial class HostNetworks : INetworks, IAsyncDisposable
     /// <summary>Counts what the networks carry now.</summary>
     internal Task<NetworkCounts> CountAsync() => kernel.Thread.RunAsync(() => new NetworkCounts(
         state.Networks.Count, state.Sandboxes.Values.Sum(file => file.Sandbox.Endpoints.Length), forwarding.Count,
-        ejected.Backends().Count, state.Ejected.Count) { Repairs = reconciler.Repairs });
+        ejected.Backends().Count, state.Ejected.Count) { Repairs = reconciler.Repairs, Refused = kernel.Access.Count() });
 
     /// <summary>Lists the ranges that this host uses besides the cluster's networks, which therefore cannot use them here.</summary>
     internal Task<IReadOnlyList<TakenRange>> ListUsedRangesAsync() => kernel.Thread.RunAsync(networks.Ranges.BesideCluster);
+
+    internal Task<IReadOnlyList<string>> ListOwnAddressesAsync() => kernel.Thread.RunAsync(networks.Ranges.OwnAddresses);
 
     public async Task<Sandbox> AttachAsync(SandboxRequest request, CancellationToken stop)
     {
@@ -182,6 +188,8 @@ internal sealed partial class HostNetworks : INetworks, IAsyncDisposable
         sockets.ClientsAsync(kernel.NetnsPath(sandboxId));
 
     public Task ApplyTunnelsAsync(TunnelTable table, CancellationToken stop) => tunnels.UseAsync(table);
+
+    public Task ApplyAccessAsync(AccessTable table, CancellationToken stop) => access.UseAsync(table);
 
     public Task ResetConnectionsAsync(IReadOnlyList<TunnelEndpoint> endpoints, CancellationToken stop) => resetter.BeginAsync(endpoints);
 

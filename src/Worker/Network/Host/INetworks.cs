@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-
+using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Network.Overlay;
 
 namespace Orchestrator.Worker.Network.Host;
@@ -62,6 +62,10 @@ public interface INetworks
 
     /// <summary>Sets up the tunnels to containers on other hosts exactly as in the table.</summary>
     Task ApplyTunnelsAsync(TunnelTable table, CancellationToken stop);
+
+    /// <summary>Lets only those connect whom the table admits, and resets the connections of all others.</summary>
+    /// <exception cref="NetworkException">The kernel refuses the rules.</exception>
+    Task ApplyAccessAsync(AccessTable table, CancellationToken stop);
 
     /// <summary>
     /// Resets the TCP connections that exist now with these containers of other hosts. Connections that begin after the call's end stay.

@@ -9,4 +9,7 @@ internal readonly record struct NetworkCounts(int Networks, int Endpoints, int P
 {
     /// <summary>The kernel objects that were wrong and have been repaired since the daemon started.</summary>
     internal long Repairs { get; init; }
+
+    /// <summary>The packets that each rule about who may connect has refused.</summary>
+    internal IReadOnlyList<(Access.AccessRule Rule, long Packets)> Refused { get => field ?? []; init; }
 }

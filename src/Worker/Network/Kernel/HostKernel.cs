@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Linux;
 using Orchestrator.Linux.Netlink;
 using Orchestrator.Runtime.Wire;
+using Orchestrator.Worker.Network.Access;
 using Orchestrator.Worker.Network.Bridge;
 using Orchestrator.Worker.Network.FastPath;
 using Orchestrator.Worker.Network.Overlay;
@@ -31,6 +32,7 @@ internal sealed class HostKernel : IAsyncDisposable
         Bridges = new BridgeKernel(Names, route, netfilter);
         FastPath = new FastPathTable(Names, Bridges, netfilter, options.Conditions, log);
         Ingress = new IngressFilter(Names, netfilter);
+        Access = new AccessFilter(Names, netfilter, options);
         Backup = new BridgeBackup(Path.Combine(options.ExecRoot, "bridges"), Bridges, Names, route);
         Forwarding = new HostForwarding(Path.Combine(options.ExecRoot, "forwarding"));
         Ipv6Forwarding = new Ipv6Forwarding(Path.Combine(options.ExecRoot, "forwarding6"));
@@ -59,6 +61,8 @@ internal sealed class HostKernel : IAsyncDisposable
     internal FastPathTable FastPath { get; }
 
     internal IngressFilter Ingress { get; }
+
+    internal AccessFilter Access { get; }
 
     /// <summary>Any thread may use this part.</summary>
     internal PublicAddress PublicAddress { get; } = new();
@@ -114,6 +118,7 @@ internal sealed class HostKernel : IAsyncDisposable
     internal void FollowContainers(HostState state)
     {
         Ingress.Follow(state);
+        Access.Follow(state);
         FastPath.FollowContainers(state.Sandboxes.Values);
     }
 

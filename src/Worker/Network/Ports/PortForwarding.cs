@@ -148,7 +148,9 @@ internal sealed class PortForwarding(HostState state, HostKernel kernel, Network
     {
         var before = state.Services.Ports;
         state.Services = refused.Count == 0 ? table : table with { Ports = ServicePortPlan.Accept(table, before, refused) };
+        kernel.Access.FollowPorts(state, [.. before, .. state.Services.Ports]); // a rule comes before its port, and goes after it
         Apply();
+        kernel.Access.FollowPorts(state, state.Services.Ports);
         store.SaveServices(state.Services);
         return ServicePortPlan.Closed(before, state.Services.Ports);
     }

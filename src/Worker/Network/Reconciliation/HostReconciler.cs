@@ -42,6 +42,7 @@ internal sealed class HostReconciler(HostState state, HostKernel kernel, PortFor
             kernel.Tunnels.InvalidateRules();
             kernel.FastPath.Invalidate();
             kernel.Ingress.Invalidate();
+            kernel.Access.Invalidate();
         }
 
         var isSuspected = (changes & ~HostChanges.Rules) != HostChanges.None;
@@ -59,6 +60,7 @@ internal sealed class HostReconciler(HostState state, HostKernel kernel, PortFor
     private RepairReport Pass(bool isFull)
     {
         var report = new RepairReport();
+        report.Run("the rules about who may connect", () => kernel.Access.Reconcile(state));
         if (state.Bridged.Any())
         {
             // The rules first: they separate the networks.

@@ -3,7 +3,9 @@ using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Linux;
+using Orchestrator.Linux.Netlink;
 using Orchestrator.Shared.Hosting;
+using Orchestrator.Worker.Network.Access;
 using Orchestrator.Worker.Network.Kernel;
 using Orchestrator.Worker.Network.Overlay;
 using Orchestrator.Worker.Network.State;
@@ -13,6 +15,7 @@ namespace Orchestrator.Worker.Network.Resets;
 /// <summary>
 /// Resets the TCP connections with lost tasks: those of this host's containers, of its own programs such as the proxy, and of the clients
 /// of its published ports. It uses only packets, because the last are on other machines, and not every kernel can destroy a socket.
+/// It also resets both ends of the connections whose client has lost its right.
 /// </summary>
 internal sealed class ConnectionResetter(HostState state, HostKernel kernel, TimeProvider time, ILogger log) : IAsyncDisposable
 {
@@ -29,14 +32,10 @@ internal sealed class ConnectionResetter(HostState state, HostKernel kernel, Tim
     private Task last = Task.CompletedTask;
 
     /// <summary>Completes when the connections are chosen. Their resets follow in the background.</summary>
-    internal async Task BeginAsync(IReadOnlyList<TunnelEndpoint> lost)
-    {
-        var chosen = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        Task running;
-        lock (guard)
-            last = Task.WhenAll(last, running = RunAsync(lost, chosen));
-        await Task.WhenAny(chosen.Task, running);
-    }
+    internal Task BeginAsync(IReadOnlyList<TunnelEndpoint> lost) => BeginAsync(() => ListNamespaces(lost));
+
+    /// <summary>The same for the connections that the policy does not admit.</summary>
+    internal Task BeginAsync(AccessPolicy policy) => BeginAsync(() => ListNamespaces(policy));
 
     public async ValueTask DisposeAsync()
     {
@@ -45,14 +44,24 @@ internal sealed class ConnectionResetter(HostState state, HostKernel kernel, Tim
         closing.Dispose();
     }
 
-    private async Task RunAsync(IReadOnlyList<TunnelEndpoint> lost, TaskCompletionSource chosen)
+    /// <param name="list">Runs on the network thread.</param>
+    private async Task BeginAsync(Func<List<ClientNamespace>> list)
+    {
+        var chosen = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        Task running;
+        lock (guard)
+            last = Task.WhenAll(last, running = RunAsync(list, chosen));
+        await Task.WhenAny(chosen.Task, running);
+    }
+
+    private async Task RunAsync(Func<List<ClientNamespace>> list, TaskCompletionSource chosen)
     {
         // Not the network thread: closing each netlink socket waits for a grace period of the kernel.
         using var thread = new NamespaceThread("orch resets");
         var all = new List<NamespaceConnections>();
         try
         {
-            var clients = await kernel.Thread.RunAsync(() => ListNamespaces(lost));
+            var clients = await kernel.Thread.RunAsync(list);
             await thread.RunAsync(() => clients.ForEach(client => Choose(client, all)));
             chosen.SetResult();
             if (all.Sum(one => one.Count) is not (> 0 and var found))
@@ -100,12 +109,34 @@ internal sealed class ConnectionResetter(HostState state, HostKernel kernel, Tim
         var host = Namespaces.OpenCurrent();
         return
         [
-            new(() => host, [.. lost.Select(endpoint => endpoint.Address)], null),
+            new(() => host, EndsWith([.. lost.Select(endpoint => endpoint.Address)]), null)
+            {
+                Families = [.. lost.Select(endpoint => endpoint.Address.AddressFamily).Distinct()],
+            },
             .. from file in state.Sandboxes.Values
                let addresses = file.Sandbox.Endpoints.SelectMany(endpoint => byNetwork[endpoint.NetworkId]).ToHashSet()
                where addresses.Count > 0
                let path = kernel.NetnsPath(file.Request.Id)
-               select new ClientNamespace(() => Namespaces.Open(path), addresses, virtualAddresses),
+               select new ClientNamespace(() => Namespaces.Open(path), EndsWith(addresses), virtualAddresses),
+        ];
+
+        static Func<TcpFlow, IReadOnlySet<int>, bool> EndsWith(HashSet<IPAddress> peers) =>
+            (flow, _) => peers.Contains(flow.ReplySource.Address);
+    }
+
+    /// <summary>The containers on the networks of services with <c>allow</c>.</summary>
+    private List<ClientNamespace> ListNamespaces(AccessPolicy policy)
+    {
+        var guarded = policy.Members.Where(one => policy.FindClosed(one.Address) is not null).Select(one => one.Network).ToHashSet();
+        var virtualAddresses = state.Services.VirtualAddresses.Select(own => own.Address).ToHashSet();
+        return
+        [
+            .. from file in state.Sandboxes.Values
+               let networks = file.Sandbox.Endpoints.Select(endpoint => endpoint.NetworkId).Where(guarded.Contains).ToList()
+               where networks.Count > 0
+               let revoked = new RevokedConnections(policy, [.. networks.SelectMany(id => state.Networks[id].Network.Subnets)])
+               let path = kernel.NetnsPath(file.Request.Id)
+               select new ClientNamespace(() => Namespaces.Open(path), revoked.Includes, virtualAddresses),
         ];
     }
 
@@ -117,8 +148,8 @@ internal sealed class ConnectionResetter(HostState state, HostKernel kernel, Tim
         {
             using (var ns = client.Open())
                 Namespaces.EnterNetwork(ns);
-            connections = new(client.Lost, client.VirtualAddresses);
-            connections.Choose();
+            connections = new(client.VirtualAddresses, client.Families);
+            connections.Choose(client.Ends);
             all.Add(connections);
         }
         catch (Exception error) when (error is LinuxException or SocketException)
@@ -128,5 +159,9 @@ internal sealed class ConnectionResetter(HostState state, HostKernel kernel, Tim
         }
     }
 
-    private sealed record ClientNamespace(Func<SafeFileHandle> Open, HashSet<IPAddress> Lost, HashSet<IPAddress>? VirtualAddresses);
+    private sealed record ClientNamespace(
+        Func<SafeFileHandle> Open, Func<TcpFlow, IReadOnlySet<int>, bool> Ends, HashSet<IPAddress>? VirtualAddresses)
+    {
+        internal List<AddressFamily> Families { get; init; } = [];
+    }
 }

@@ -5,10 +5,11 @@ using Orchestrator.Linux.Netlink;
 namespace Orchestrator.Worker.Network.Resets;
 
 /// <summary>
-/// The connections of one network namespace with lost tasks. They are chosen once, so later connections to the same addresses stay.
+/// The connections of one network namespace that have to end. They are chosen once, so later connections to the same addresses stay.
 /// </summary>
 /// <param name="virtualAddresses">Those that a container's rules rewrite; null for the host, which also forwards connections.</param>
-internal sealed class NamespaceConnections(IReadOnlySet<IPAddress> lost, IReadOnlySet<IPAddress>? virtualAddresses) : IDisposable
+/// <param name="families">Those in which the host's forwarded connections are searched.</param>
+internal sealed class NamespaceConnections(IReadOnlySet<IPAddress>? virtualAddresses, IEnumerable<AddressFamily> families) : IDisposable
 {
     // The sockets belong to the namespace of the thread that creates the object.
     private readonly NetlinkSocket diagnostics = NetlinkSocket.Open(NetlinkFamily.SocketDiagnostics);
@@ -21,9 +22,12 @@ internal sealed class NamespaceConnections(IReadOnlySet<IPAddress> lost, IReadOn
     internal int Count => open.Count;
 
     /// <summary>Finds the connections. The thread must be in the namespace.</summary>
-    internal void Choose()
+    /// <param name="ends">It also gets the namespace's listening TCP ports.</param>
+    internal void Choose(Func<TcpFlow, IReadOnlySet<int>, bool> ends)
     {
-        open = List();
+        var listening = SocketDiagnostics.ReadListening(diagnostics).Where(socket => socket.Protocol == NftExpressions.Tcp)
+            .Select(socket => socket.Port).ToHashSet();
+        open = List().FindAll(flow => ends(flow, listening));
         foreach (var family in open.Select(flow => flow.Source.AddressFamily).Distinct())
         {
             ResetRules.Create(netfilter, table, family);
@@ -92,15 +96,11 @@ internal sealed class NamespaceConnections(IReadOnlySet<IPAddress> lost, IReadOn
         var sockets = TcpFlows.ListSockets(diagnostics);
         local = [.. sockets.Select(socket => socket.Source.Address)];
         var tracked = virtualAddresses is null
-            ? lost.Select(address => address.AddressFamily).Distinct().SelectMany(family => TcpFlows.ListTracked(netfilter, family))
+            ? families.SelectMany(family => TcpFlows.ListTracked(netfilter, family))
             : sockets.Where(socket => virtualAddresses.Contains(socket.Destination.Address))
                 .Select(socket => TcpFlows.FindTracked(netfilter, socket)).OfType<TcpFlow>();
 
         // The host's other entries are handshakes between containers, whose later segments take the fast path.
-        return
-        [
-            .. tracked.Where(flow => flow.IsTranslated).Concat(sockets).Where(flow => lost.Contains(flow.ReplySource.Address))
-                .DistinctBy(flow => (flow.Source, flow.Destination)),
-        ];
+        return [.. tracked.Where(flow => flow.IsTranslated).Concat(sockets).DistinctBy(flow => (flow.Source, flow.Destination))];
     }
 }

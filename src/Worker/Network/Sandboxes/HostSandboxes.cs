@@ -93,6 +93,7 @@ internal sealed class HostSandboxes(
         pending.Remove(file.Request.Id);
         state.Sandboxes.Add(file.Request.Id, file);
         kernel.FollowContainers(state);
+        kernel.Access.Require(file);
         if (!file.Sandbox.Ports.IsEmpty)
             ports.Apply();
         ports.ApplyLinks();

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Sockets;
 using Orchestrator.Worker.Network.Kernel;
 using Orchestrator.Worker.Network.Plan;
@@ -8,11 +9,22 @@ namespace Orchestrator.Worker.Network.Setup;
 /// <summary>The address ranges that a new network cannot use on this host. Only the network thread uses this object.</summary>
 internal sealed class RangesInUse(HostState state, HostKernel kernel)
 {
+    private const int MaxOwnAddresses = 256;
+
     /// <summary>Lists the IPv4 ranges that this host uses besides the cluster's networks, which cannot use them here.</summary>
     internal IReadOnlyList<TakenRange> BesideCluster() => SubnetPlan.Widest(
         [.. OfNetworks(network => !network.IsOfCluster || network.ConfigFrom is not null)
                 .Where(range => range.Prefix.BaseAddress.AddressFamily == AddressFamily.InterNetwork),
             .. OfRoutes(link => link.StartsWith(kernel.Names.BridgePrefix, StringComparison.Ordinal))]);
+
+    /// <summary>Lists the addresses at which other machines may reach this host: all but those of orch's own links.</summary>
+    internal IReadOnlyList<string> OwnAddresses() =>
+    [
+        .. kernel.Bridges.Addresses(withIpv6: true).Where(own => !IPAddress.IsLoopback(own.Address) && !own.Address.IsIPv6LinkLocal)
+            .GroupBy(own => own.Link, own => own.Address.ToString())
+            .Where(link => kernel.Bridges.FindLink(link.Key) is { } found && !LinkNames.IsOfAny(found.Name, found.Alias))
+            .SelectMany(addresses => addresses).Distinct().Order(StringComparer.Ordinal).Take(MaxOwnAddresses),
+    ];
 
     /// <summary>Lists the ranges that one network cannot use.</summary>
     internal IReadOnlyList<TakenRange> BesideNetwork(string networkId, string bridge, bool withIpv6 = false) =>

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text.Json;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Network.Overlay;
 
 namespace Orchestrator.Worker.Network.State;
@@ -40,6 +41,18 @@ internal sealed class NetworkStore(string root, CorruptRecordStore unreadable)
         Load(Path.Combine(root, "tunnels.json"), Json(NetworkJson.TunnelTable), "the tunnels to other hosts", _ => true);
 
     internal void SaveTunnels(TunnelTable table) => Save(Path.Combine(root, "tunnels.json"), table, NetworkJson.TunnelTable);
+
+    internal AccessTable? LoadAccess() =>
+        Load(Path.Combine(root, "access.json"), Json(ModelJson.Type<AccessTable>()), "the rules about who may connect", _ => true);
+
+    /// <summary>A host without rules has no file.</summary>
+    internal void SaveAccess(AccessTable table)
+    {
+        if (table.IsEmpty)
+            File.Delete(Path.Combine(root, "access.json"));
+        else
+            Save(Path.Combine(root, "access.json"), table, ModelJson.Type<AccessTable>());
+    }
 
     internal IReadOnlyList<SandboxFile> LoadSandboxes() =>
     [

@@ -39,6 +39,8 @@ internal sealed class FlowObserver(HostView view, ObservedNamespace host)
         if (sender is not null && endpoint is not null && view.BridgeOf(endpoint) is { Bridge: var bridge })
         {
             faults.AddRange(LinkFaults(sender, endpoint));
+            if (packet.Source is { } own && view.Rules.AsSender(sender, own, flow, host.Has(address)) is { } refusal)
+                faults.Add(refusal);
             if (balanced is null && !host.Has(address))
                 faults.AddRange(Forwarded(packet with { Input = bridge }, route.Gateway is null ? bridge : host.RouteTo(address)?.Link));
         }
@@ -96,6 +98,8 @@ internal sealed class FlowObserver(HostView view, ObservedNamespace host)
             if (packet.Source is { } source && !host.Has(source))
             {
                 var isBridged = network.Network.Subnets.Any(subnet => subnet.Prefix.Contains(source));
+                if (isBridged && view.Rules.AtContainer(source, packet.Destination!) is { } refusal)
+                    faults.Add(refusal);
                 faults.AddRange(Forwarded(packet with { Input = isBridged ? network.Bridge : InputOf(packet) }, network.Bridge));
             }
         }
@@ -128,6 +132,8 @@ internal sealed class FlowObserver(HostView view, ObservedNamespace host)
             .OrderBy(port => port.HostIp is null)
             .FirstOrDefault(port => ServicePortPlan.Overlaps(port.HostIp, packet.Destination)).Balancer;
         List<ProbeFault> faults = [.. host.Drops(packet, published is null ? [NftHook.PreRouting, NftHook.Input] : [NftHook.PreRouting])];
+        if (packet.Source is { } client && !host.Has(client) && view.ContainerWith(client) is null)
+            faults.AddRange(view.Rules.AtHost(client, flow) is { } refusal ? [refusal] : []);
         var isOfInternalService = view.Services.Ports.Any(port =>
             port.IsInternal && port.Port == flow.Port && (byte)port.Protocol == packet.Protocol);
         if (isOfInternalService && !IPAddress.IsLoopback(packet.Destination!))

@@ -17,6 +17,8 @@ internal sealed record HostView(LinkNames Names, ServiceTable Services, TunnelTa
 
     internal ImmutableHashSet<IPAddress> Ejected { get; init; } = [];
 
+    internal required Access.AccessVerdictPlan Rules { get; init; }
+
     /// <summary>The tunnels' entries that the kernel should have and lacks.</summary>
     internal TunnelEntries MissingEntries { get; init; } = TunnelEntries.None;
 

@@ -119,6 +119,7 @@ internal sealed class NetworkProber(HostState state, HostKernel kernel, Firewall
         Sandboxes = [.. state.Sandboxes.Values],
         LinkedPorts = state.WantedLinkedPorts(),
         Ejected = state.Ejected,
+        Rules = new(kernel.Access.Describe(state) with { Containers = [.. state.Sandboxes.Values] }, kernel.Access.Count()),
         MissingEntries = readsEntries ? kernel.Tunnels.ReadMissing(state.Bridges) : TunnelEntries.None,
         ClusterPort = firewall.ClusterPort,
     };

@@ -72,6 +72,7 @@ internal sealed class SceneSession(DispatchScene scene, NodeFeed feed, FormerTab
     internal OverlayTable Overlay { get; private set; } = new() { Port = 0 };
     internal FormerTables Tables => new(Endpoints, Overlay);
     internal RegistryTable? Registry { get; private set; }
+    internal AccessTable Access { get; private set; } = AccessTable.Empty;
     internal ProxyChanges Proxy => proxy.ToChanges();
     internal Dictionary<TaskId, TaskState> DesiredStates { get; } = [];
 
@@ -91,6 +92,7 @@ internal sealed class SceneSession(DispatchScene scene, NodeFeed feed, FormerTab
             Assert.Equal(++sequence, part.Sequence);
             message = assembler.Assemble(ModelJson.Read<Assignments>(ModelJson.Write(part)));
             (Endpoints, Overlay, Registry) = (message.Endpoints ?? Endpoints, message.Overlay ?? Overlay, message.Registry ?? Registry);
+            Access = message.Access ?? Access;
             proxy.Add(message.Proxy ?? new());
             foreach (var task in message.Tasks)
                 DesiredStates[task.Task.Id] = task.Task.DesiredState;

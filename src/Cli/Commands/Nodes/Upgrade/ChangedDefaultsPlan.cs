@@ -2,6 +2,7 @@ using Orchestrator.Cli.Compose.Questions;
 using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Masking;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Networking;
 using Orchestrator.Shared.ProjectFiles;
 using Orchestrator.Shared.Routes;
 using Orchestrator.Shared.Volumes;
@@ -22,6 +23,7 @@ internal static class ChangedDefaultsPlan
         ("restarts a service without \"restart\" that exits with 0 after its deploy", stack => stack.Exists(EndsInSwarm)),
         ("applies the keys that Swarm ignores, such as container_name", stack => stack.Exists(IgnoresKeys)),
         ("asks to move its services to one node, because one has docker.sock", stack => stack.Count > 1 && stack.Exists(LacksGroup)),
+        ("admits only private addresses at a database's published port", stack => stack.Exists(OpensDatabase)),
     ];
 
     internal static IEnumerable<string> List(IEnumerable<ServiceSpec> services)
@@ -36,6 +38,9 @@ internal static class ChangedDefaultsPlan
     }
 
     private static IReadOnlyList<Mount> MountsOf(ServiceSpec spec) => spec.TaskTemplate.ContainerSpec?.Mounts ?? [];
+
+    private static bool OpensDatabase(ServiceSpec spec) =>
+        (spec.EndpointSpec?.Ports ?? []).Any(port => port.Allow.Count == 0 && AllowedClients.NeedsAddressToOpen(port));
 
     private static bool HasBackup(ServiceSpec spec) => MountsOf(spec).Any(mount => VolumeMounts.Policy(mount).Backup is not null);
 

@@ -3,6 +3,7 @@ using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Cli.Compose.Values;
 using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Networking;
 using Orchestrator.Shared.Validation;
 
 namespace Orchestrator.Cli.Compose.Parsing.Services;
@@ -39,14 +40,19 @@ internal static class PortParser
             budget.At = item.At;
             budget.Count(ValuesPerPort * (ports.Count - before), ports.Skip(before).Sum(port => (long)(port.Name?.Length ?? 0)));
         }
-        ports = [.. ports.GroupBy(Identity).Select(same => same.Last())]; // 0.0.0.0:80:80 beside [::]:80:80 is one port
+        ports = [.. ports.GroupBy(Identity).Select(Join)]; // 0.0.0.0:80:80 beside [::]:80:80 is one port
         foreach (var twice in ServiceSpecValidation.DuplicatePorts(ports))
             body.Problems.Add(body.Take("ports")!.At, $"{body.Subject}.ports publishes {twice} more than once");
         return ports;
     }
 
     /// <summary>As in Compose, a later entry for a published port gives it another name or mode.</summary>
-    private static PortConfig Identity(PortConfig port) => port.PublishedPort == 0 ? port : port with { Name = null, PublishMode = "" };
+    private static PortConfig Identity(PortConfig port) =>
+        port.PublishedPort == 0 ? port with { Allow = [] } : port with { Name = null, PublishMode = "", Allow = [] };
+
+    /// <summary>An entry without <c>allow</c> does not open the port of an earlier one.</summary>
+    private static PortConfig Join(IEnumerable<PortConfig> same) =>
+        same.Last() with { Allow = (same.LastOrDefault(AllowedClients.IsStated) ?? same.Last()).Allow };
 
     private static IReadOnlyList<PortConfig> Long(MapReader map)
     {
@@ -58,6 +64,7 @@ internal static class PortParser
         var mode = map.OneOf("mode", "ingress", "host") ?? "ingress";
         var name = map.Text("name");
         var address = HostIp(map);
+        var (hasAddress, allow) = (!map.Lacks("host_ip"), AllowParser.ReadClients(map));
         map.TextOrNumber("app_protocol");
         map.Close();
         if (target is null)
@@ -65,7 +72,11 @@ internal static class PortParser
         var inside = target.Value.ToString(CultureInfo.InvariantCulture);
         var parsed = PortSpecs.Parse($"{published}:{inside}", published ?? "", inside, protocol);
         if (parsed.Error is null)
-            return [.. parsed.Value.Select(p => p with { Name = name, PublishMode = mode, HostIp = address })];
+        {
+            var ports = parsed.Value.Select(p => p with { Name = name, PublishMode = mode, HostIp = address });
+            return [.. ports.Select(port => PortSpecs.WithClients(port, hasAddress, allow))];
+        }
+
         map.Problems.Add(map.At, $"{map.Subject}: {parsed.Error}");
         return [];
     }

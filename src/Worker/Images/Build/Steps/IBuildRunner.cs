@@ -54,6 +54,12 @@ public sealed record BuildStep
     /// <summary>Network, limits, security and lines for /etc/hosts.</summary>
     public HostConfig Host { get; init; } = new();
 
+    /// <inheritdoc cref="BuildRequest.IsPreview"/>
+    public bool IsPreview { get; init; }
+
+    /// <inheritdoc cref="BuildRequest.ClosesMetadata"/>
+    public bool ClosesMetadata { get; init; }
+
     public ImmutableArray<StepMount> Mounts { get; init; } = [];
 
     /// <summary>Secrets that the step sees as files. They are never on a disk.</summary>

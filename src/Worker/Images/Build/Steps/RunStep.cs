@@ -114,6 +114,7 @@ internal sealed class RunStep(BuildSession session, Stage stage, BuildStages sta
                     Cwd = Cwd(state.Config),
                     User = state.Config.User ?? "",
                     Host = host,
+                    IsPreview = session.Request.IsPreview, ClosesMetadata = session.Request.ClosesMetadata,
                     Mounts = script is null
                         ? mounts.Mounts
                         : mounts.Mounts.Add(new(ScriptFolder, Written(script, Made("script"))) { ReadOnly = true }),

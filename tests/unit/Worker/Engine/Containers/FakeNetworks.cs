@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 using System.Net;
 using System.Net.NetworkInformation;
 using Orchestrator.Runtime.Network;
+using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Network;
 using Orchestrator.Worker.Network.Host;
 using Orchestrator.Worker.Network.Overlay;
@@ -117,6 +118,8 @@ internal sealed class FakeNetworks : INetworks
     internal Func<ClientActivity> Clients { get; set; } = () => ClientActivity.None;
 
     public Task<ClientActivity> ReadClientsAsync(string sandboxId, CancellationToken stop) => Task.FromResult(Clients());
+
+    public Task ApplyAccessAsync(AccessTable table, CancellationToken stop) => Task.CompletedTask;
 
     public Task<ServiceTableResult> ApplyServicesAsync(ServiceTable table, CancellationToken stop)
     {

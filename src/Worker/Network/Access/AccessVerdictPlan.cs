@@ -1,0 +1,71 @@
+using System.Net;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Protocol;
+
+namespace Orchestrator.Worker.Network.Access;
+
+/// <summary>Names the rule that refuses a traced connection, as the tables of <see cref="AccessFilter"/> decide it.</summary>
+/// <param name="counts">The packets that each rule has refused on this host.</param>
+internal sealed class AccessVerdictPlan(AccessInputs host, IReadOnlyList<(AccessRule Rule, long Packets)> counts)
+{
+    /// <summary>For a container of this host. A virtual address is judged by its backends.</summary>
+    /// <param name="isLocal">The destination is an address of this host.</param>
+    internal ProbeFault? AsSender(SandboxFile sender, IPAddress source, ProbeFlow flow, bool isLocal)
+    {
+        var destination = IPAddress.Parse(flow.Address);
+        if (sender.Request.ClosesMetadata && host.MetadataAddresses.Contains(destination) && flow.Port != BridgeAccessRules.DnsPort)
+        {
+            return Refuse(AccessRule.Metadata, $"{destination} is a cloud's metadata service, which is closed to deployers and previews",
+                "give each deployer of the stack the grant with \"orch user update NAME --grant-add metadata\", and replace the tasks");
+        }
+
+        if (host.Policy.FindRefusing(source, destination) is { } service)
+            return Refuse(service);
+        if (sender.Request.IsPreview && host.ListNeighboursOfPreviews().Contains(destination) && !destination.Equals(source))
+            return Refuse(AccessRule.Preview, "a preview reaches no other container on this network", "use a network of the stack");
+        var isNode = isLocal || host.Policy.NodeAddresses.Contains(destination);
+        if (!isNode || flow.Protocol == ProbeFlow.Icmp)
+            return null;
+        var ports = host.ListPorts().FindAll(port => IsFor(port.Rule, flow));
+        var isRoute = flow.Protocol == "tcp" && host.Policy.Table.RoutePorts.Contains(flow.Port);
+        if (sender.Request.IsPreview && !isRoute && !ports.Exists(port => host.Policy.IsClient(source, port.Rule.Service)))
+        {
+            return Refuse(AccessRule.Preview, $"{destination} is a node, where a preview reaches only routes",
+                "use the preview's own service by its name, or name the preview in \"x-orch.allow\" of the service that publishes the port");
+        }
+
+        var closed = ports.Where(port => isLocal ? port.IsHere : host.Policy.AddressesOf(port.Rule).Contains(destination))
+            .Select(port => port.Rule).FirstOrDefault(port => !port.AdmitsContainers);
+        return closed is null ? null : Refuse(closed.Rule, $"{Describe(closed)}, and no containers",
+            $"connect to {closed.Service.Name} by its name on a shared network, or add \"private\" to the port's \"x-orch.allow\"");
+    }
+
+    /// <summary>For a frame from another container on the receiver's network.</summary>
+    internal ProbeFault? AtContainer(IPAddress source, IPAddress destination) =>
+        host.Policy.FindRefusing(source, destination) is { } service ? Refuse(service) : null;
+
+    /// <summary>For a client on another machine.</summary>
+    internal ProbeFault? AtHost(IPAddress source, ProbeFlow flow) =>
+        host.ListPorts().Find(port => port.IsHere && IsFor(port.Rule, flow) && !host.Policy.Admits(port.Rule, source)).Rule is { } closed
+            ? Refuse(closed.Rule, $"{Describe(closed)}, and not {source}", $"add {source} to the port's \"x-orch.allow\", and deploy")
+            : null;
+
+    private static bool IsFor(PortRule port, ProbeFlow flow) => (port.Config.Protocol, port.Port) == (flow.Protocol, flow.Port)
+        && (port.HostIp is null || port.HostIp.Equals(IPAddress.Parse(flow.Address)));
+
+    private static string Describe(PortRule port) =>
+        $"the \"allow\" of port {port.Rule.Name} of service {port.Service.Name} admits only {List(port.Config.Allow)}";
+
+    private static string List(IReadOnlyList<string> entries) =>
+        entries.Count <= 8 ? string.Join(", ", entries) : $"{string.Join(", ", entries.Take(8))} and {entries.Count - 8} more";
+
+    private ProbeFault Refuse(ServiceAccess service) => Refuse(
+        AccessRule.From(service), $"the \"allow\" of service {service.Name} admits only {List(service.Allow)}",
+        $"add the source's service to \"x-orch.allow\" of {service.Name}, and deploy its stack");
+
+    private ProbeFault Refuse(AccessRule rule, string text, string fix)
+    {
+        var packets = counts.Where(count => (count.Rule.Service, count.Rule.Name) == (rule.Service, rule.Name)).Sum(count => count.Packets);
+        return new(TraceHopKind.Rule, FormattableString.Invariant($"{text} (packets refused on this node: {packets})"), fix);
+    }
+}

@@ -1,0 +1,113 @@
+using System.Net;
+using System.Net.Sockets;
+using Orchestrator.Runtime.Network;
+using Orchestrator.Shared.Model;
+using Orchestrator.Worker.Network;
+using static Orchestrator.Tests.Integration.Network.Access.AccessWorld;
+
+namespace Orchestrator.Tests.Integration.Network.Access;
+
+/// <summary>Connections to the addresses of nodes: published ports with <c>allow</c>, previews, and the metadata service.</summary>
+public sealed class NodeAccessTests
+{
+    private const string Host = "198.51.100.1", Outside = "198.51.100.2";
+
+    [Theory]
+    [InlineData("198.51.100.2", true, false)]
+    [InlineData("203.0.113.7 198.51.96.0/20 10.0.0.0/8", true, false)]
+    [InlineData("198.51.100.3 2001:db8::/32", false, false)]
+    [InlineData("private", false, true)]
+    [InlineData("0.0.0.0/0", true, true)]
+    public async Task A_port_admits_its_clients_and_a_range_admits_no_container(string allow, bool admitsOutside, bool admitsContainer)
+    {
+        await using var world = await CreateAsync(bridgeCallsNetfilter: 1);
+        await PublishAsync(world, 80, allow.Split(' '));
+
+        await (admitsOutside ? world.AssertOpenAsync("outside", Host) : world.AssertClosedAsync("outside", Host));
+        foreach (var address in (string[])[Host, "10.9.0.1"])
+            await (admitsContainer ? world.AssertOpenAsync("other", address) : world.AssertClosedAsync("other", address));
+
+        await world.AssertOpenAsync("api", Address("db"));
+        Assert.StartsWith("server", await NamespaceClient.FetchAsync(world.Host.HostNs, Host, 80), StringComparison.Ordinal);
+        Assert.Equal(admitsOutside && admitsContainer, await world.RefusedAsync("80/tcp") == 0);
+    }
+
+    [Fact]
+    public async Task A_connection_to_a_port_ends_with_its_right()
+    {
+        await using var world = await CreateAsync();
+        await PublishAsync(world, 8080, Outside);
+        using var socket = await world.OpenAsync("outside", IPAddress.Any);
+        await socket.ConnectAsync(IPAddress.Parse(Host), 8080, TestContext.Current.CancellationToken);
+
+        await PublishAsync(world, 8080, "203.0.113.7");
+
+        socket.Send("hello"u8);
+        await Assert.ThrowsAsync<SocketException>(() => socket.ReceiveAsync(new byte[1], TestContext.Current.CancellationToken).AsTask());
+    }
+
+    [Fact]
+    public async Task A_program_that_has_taken_the_port_keeps_its_clients()
+    {
+        await using var world = await CreateAsync();
+        await world.ServeAsync(world.Host.HostNs, 8080);
+
+        await PublishAsync(world, 8080, "203.0.113.7");
+
+        await world.AssertOpenAsync("outside", Host, 8080);
+    }
+
+    [Fact]
+    public async Task A_preview_reaches_routes_and_other_machines_but_nothing_else_on_a_node()
+    {
+        await using var world = await CreateAsync();
+        const string otherNode = "198.51.100.3";
+        NetworkWorld.In(world.Host.OutsideNs, "ip", "address", "add", $"{otherNode}/24", "dev", "up0");
+        await world.ServeAsync(world.Host.OutsideNs, 8080);
+        await world.ServeAsync(world.Host.HostNs, 443);
+        await PublishAsync(world, 8080);
+        await world.Host.Networks.ApplyAccessAsync(new() { Nodes = [new(new("other"), [otherNode])], RoutePorts = [443] }, default);
+
+        await world.StartAsync("preview", request => request with { IsPreview = true });
+
+        await world.AssertOpenAsync("preview", Host, 443);
+        await world.AssertOpenAsync("preview", Outside, 8080);
+        foreach (var address in (string[])[Host, "10.9.0.1", otherNode])
+        {
+            await world.AssertClosedAsync("preview", address, 8080);
+            await world.AssertOpenAsync("other", address, 8080);
+        }
+
+        await world.AssertClosedAsync("preview", Address("other")); // the network is this host's own, like that of a build
+    }
+
+    [Fact]
+    public async Task The_metadata_service_is_closed_to_a_marked_container_except_as_a_resolver()
+    {
+        await using var world = await CreateAsync();
+        var standIn = $"{NetworkWorld.MetadataAddress}";
+        NetworkWorld.In(world.Host.OutsideNs, "ip", "address", "add", $"{standIn}/24", "dev", "up0");
+        await world.ServeAsync(world.Host.OutsideNs, 80);
+        await world.ServeAsync(world.Host.OutsideNs, 53);
+
+        await world.StartAsync("deployed", request => request with { ClosesMetadata = true });
+
+        await world.AssertClosedAsync("deployed", standIn);
+        await world.AssertOpenAsync("deployed", standIn, 53);
+        await world.AssertOpenAsync("deployed", Outside);
+        await world.AssertOpenAsync("other", standIn);
+        Assert.Equal(1, await world.RefusedAsync("metadata"));
+    }
+
+    private static async Task PublishAsync(AccessWorld world, int port, params string[] allow)
+    {
+        await world.Host.Networks.ApplyAccessAsync(
+            Table(["api"], new PortConfig { PublishedPort = port, TargetPort = 80, Allow = allow }), default);
+        var published = new PublishedPort
+        {
+            ServiceId = "db", ServiceName = "db", Protocol = PortProtocol.Tcp, Port = port, TargetPort = 80,
+            Backends = [new(IPAddress.Parse(Address("db")))],
+        };
+        await world.Host.Networks.ApplyServicesAsync(new() { Version = 1, Ports = [published] }, default);
+    }
+}
