@@ -19,8 +19,8 @@ public enum NftKey
     SourcePort,
     DestinationPort,
 
-    /// <summary>The address that an ARP packet, or in IPv6 a neighbour advertisement, claims for its sender.</summary>
-    ClaimedAddress,
+    /// <summary>The IPv4 address that an ARP packet claims for its sender.</summary>
+    ArpSender,
 }
 
 /// <summary>The definition of a set.</summary>
@@ -54,7 +54,7 @@ public static class NftKeys
         NftKey.SourceMac => 6,
         NftKey.Protocol => 1,
         NftKey.SourcePort or NftKey.DestinationPort => 2,
-        NftKey.SourceAddress or NftKey.DestinationAddress or NftKey.ClaimedAddress => family.Bits() / 8,
+        NftKey.SourceAddress or NftKey.DestinationAddress or NftKey.ArpSender => family.Bits() / 8,
         _ => throw new UnreachableException(),
     };
 
@@ -65,7 +65,7 @@ public static class NftKeys
         NftKey.SourceMac => 9,
         NftKey.Protocol => 12,
         NftKey.SourcePort or NftKey.DestinationPort => 13,
-        NftKey.SourceAddress or NftKey.DestinationAddress or NftKey.ClaimedAddress => family == AddressFamily.InterNetworkV6 ? 8u : 7u,
+        NftKey.SourceAddress or NftKey.DestinationAddress or NftKey.ArpSender => family == AddressFamily.InterNetworkV6 ? 8u : 7u,
         _ => throw new UnreachableException(),
     };
 

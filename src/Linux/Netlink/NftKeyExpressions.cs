@@ -60,11 +60,11 @@ public static class NftKeyExpressions
             rule.Compare(op, [type]);
         }
 
-        /// <summary>For a neighbour advertisement: its target is in fe80::/16.</summary>
-        public void AdvertisesLinkLocal()
+        /// <summary>For a neighbour advertisement: its target begins with these bytes.</summary>
+        public void Advertises(ReadOnlySpan<byte> target)
         {
-            rule.Payload(TransportHeader, 8, 2, Register);
-            rule.Compare(NftExpressions.Equal, [0xfe, 0x80]);
+            rule.Payload(TransportHeader, 8, (uint)target.Length, Register);
+            rule.Compare(NftExpressions.Equal, target);
         }
 
         public void ToPort(byte protocol, int port)
@@ -167,7 +167,7 @@ public static class NftKeyExpressions
         NftKey.DestinationAddress => (NetworkHeader, isIpv6 ? 24u : 16u),
         NftKey.SourcePort => (TransportHeader, 0),
         NftKey.DestinationPort => (TransportHeader, 2),
-        NftKey.ClaimedAddress => isIpv6 ? (TransportHeader, 8u) : (NetworkHeader, 14u),
+        NftKey.ArpSender => (NetworkHeader, 14),
         _ => throw new UnreachableException(),
     };
 }

@@ -3,7 +3,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Shared.Protocol;
 
-/// <summary>The cluster's rules about who may connect. All nodes get the same table; it is empty in a cluster without rules.</summary>
+/// <summary>The cluster's rules about who may connect. All nodes get the same table.</summary>
 public sealed record AccessTable
 {
     public static AccessTable Empty { get; } = new();

@@ -9,6 +9,10 @@ public static class AccessValidation
     public const string ServiceMember = "Orch.Allow";
     public const string PortMember = "EndpointSpec.Ports";
 
+    /// <summary>A port's default does not count: a file that needs no setting must deploy during an upgrade too.</summary>
+    public static bool StatesRules(ServiceSpec spec) =>
+        spec.Orch?.Allow.Count > 0 || (spec.EndpointSpec?.Ports ?? []).Any(AllowedClients.IsStated);
+
     internal static void Check(ProblemCollector found, ServiceSpec spec)
     {
         var ports = (spec.EndpointSpec?.Ports ?? []).Where(port => port.Allow.Count > 0).ToList();

@@ -21,7 +21,9 @@ public sealed class AccessTests
         var before = await CountAsync(orch, "prod_api", "failed");
         await orch.RunAsync("service update -q --force prod_db");
         await orch.RunAsync("service update -q --force prod_api");
-        await orch.RunAsync("node drain host3");
+        await orch.RunAsync("node update --availability drain host3");
+        await lab.Orch("host3").EventuallyAsync("ps -q", @"\A\s*\z");
+        await orch.EventuallyAsync("service ls --format {{.Replicas}}", @"\A((1/1|2/2)\s*){9}\z");
         Assert.Equal((before, 0), (await CountAsync(orch, "prod_api", "failed"), await CountAsync(orch, "staging_api", "answered")));
         await CountAsync(orch, "prod_api", "answered");
         await CountAsync(orch, "staging_api", "failed");
@@ -29,7 +31,7 @@ public sealed class AccessTests
         await orch.ExitsAsync("network trace staging_api prod_db:5432", 3, "allow.* of service prod_db");
         await orch.ExitsAsync($"network trace prod_web {lab.Address("host2")}:15432", 3, "allow.* of port 15432/tcp");
         await orch.ExitsAsync($"network trace pr-1_api {lab.Address("host2")}:8080", 3, "preview");
-        await orch.RunAsync("service run prod_api wget -qO /dev/null -T 10 db:5432/hostname");
+        await orch.RunAsync("service run prod_api timeout 10 wget -qO /dev/null db:5432/hostname");
 
         foreach (var host in lab.Hosts)
             await lab.KillDaemonAsync(host);

@@ -44,7 +44,7 @@ PORTS = {
 # Staging keeps trying every address of production's database, so that a moment in which one is open shows in its log.
 INTRUDER = """httpd -h /etc; while :; do for name in prod_db $$(nslookup tasks.starting.prod_db. | awk '/^Address: .*\\./ {print $$2}')
  $$(nslookup tasks.prod_db. | awk '/^Address: .*\\./ {print $$2}'); do
- (wget -qO /dev/null -T 1 $$name:5432/hostname 2>/dev/null && echo answered || echo failed) & done; sleep 0.3; done""".replace("\n", "")
+ (timeout 1 wget -qO /dev/null $$name:5432/hostname 2>/dev/null && echo answered || echo failed) & done; sleep 0.3; done""".replace("\n", "")
 
 
 def run(*words, text=None, **variables):
@@ -121,7 +121,7 @@ def inside(*orch):
 
     def connect(source, task):
         tried = list(targets(source, task))
-        script = f'for to; do wget -qO /dev/null -T {PATIENCE} --header "Host: api.shop.test" "http://$to/hostname" && echo "$to" & done'
+        script = f'for to; do timeout {PATIENCE} wget -qO /dev/null --header "Host: api.shop.test" "http://$to/hostname" && echo "$to" & done'
         reached = run(*orch, "exec", task["ID"], "sh", "-c", script + "; wait", "sh", *[to for _, to, _ in tried]).split()
         return [(source, kind, to, is_open, to in reached) for kind, to, is_open in tried]
 

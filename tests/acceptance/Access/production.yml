@@ -13,7 +13,7 @@ services:
     command:
       - sh
       - -c
-      - httpd -h /etc; while :; do wget -qO /dev/null -T ${PATIENCE} db:5432/hostname && echo answered || echo failed; sleep 0.1; done
+      - httpd -h /etc; while :; do timeout ${PATIENCE} wget -qO /dev/null db:5432/hostname && echo answered || echo failed; sleep 0.1; done
     networks: [back, watch]
     deploy: {replicas: 2}
     x-orch: {allow: [monitoring_prometheus], routes: [{host: api.shop.test, port: 80, tls: false}]}

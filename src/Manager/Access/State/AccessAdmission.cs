@@ -14,7 +14,7 @@ internal static class AccessAdmission
 {
     internal static IEnumerable<Problem> Check(ClusterState state, Command command)
     {
-        var specs = ListSpecs(command).Where(StatesRules).ToList();
+        var specs = ListSpecs(command).Where(AccessValidation.StatesRules).ToList();
         if (specs.Count == 0)
             return [];
         var after = CommandApplier.DryRun(state, command).State;
@@ -27,7 +27,7 @@ internal static class AccessAdmission
 
     /// <summary>Null if the node may join. It passes over all services, but only for an older node.</summary>
     internal static string? RefuseNode(ClusterState state, Node node) => !ClusterCapabilities.AccessRules.IsSupportedBy(node)
-        && state.Services.Values.FirstOrDefault(s => StatesRules(s.Spec)) is { } service
+        && state.Services.Values.FirstOrDefault(one => AccessValidation.StatesRules(one.Spec)) is { } service
             ? $"{node.Description?.Hostname} would admit every client of service {service.Spec.Name}, which has \"allow\": "
                 + $"upgrade it to orch {ClusterCapabilities.AccessRules.Release} first"
             : null;
@@ -40,10 +40,6 @@ internal static class AccessAdmission
             ? endpoint with { Ports = [.. endpoint.Ports.Select(port => port with { Allow = [] })] }
             : spec.EndpointSpec,
     };
-
-    /// <summary>A port's default does not count: a file that needs no setting must deploy during an upgrade too.</summary>
-    private static bool StatesRules(ServiceSpec spec) =>
-        spec.Orch?.Allow.Count > 0 || (spec.EndpointSpec?.Ports ?? []).Any(AllowedClients.IsStated);
 
     private static IReadOnlyList<ServiceSpec> ListSpecs(Command command) => command switch
     {

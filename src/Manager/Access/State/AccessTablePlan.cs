@@ -18,6 +18,8 @@ internal static class AccessTablePlan
     /// <summary>The name of a one-off command's container has this after its service's name.</summary>
     internal const string OneOffInfix = ".run.";
 
+    private const int MaxNodesListedInAnyCase = 32;
+
     /// <summary>Null if the service has no rule. One that is being removed keeps its rules, because its tasks still run.</summary>
     internal static ServiceAccess? Describe(ClusterState state, Service? service)
     {
@@ -53,9 +55,12 @@ internal static class AccessTablePlan
     internal static Service? FindOwner(ClusterState state, string container) =>
         container.LastIndexOf(OneOffInfix, StringComparison.Ordinal) is > 0 and var end ? state.ServiceIndex.Named(container[..end]) : null;
 
-    /// <summary>The builds of a deployer's first preview come before that preview exists.</summary>
+    /// <summary>
+    /// The builds of a first preview come before that preview exists. A large cluster sends its nodes' addresses only if it has a use.
+    /// </summary>
     internal static bool MayHavePreviews(ClusterState state) =>
-        state.Lifetimes.Count > 0 || state.Users.Values.Any(stored => stored.User.Spec.HasPatterns);
+        state.Nodes.Count <= MaxNodesListedInAnyCase || state.Lifetimes.Count > 0
+        || state.Users.Values.Any(stored => stored.User.Spec.HasPatterns);
 
     internal static List<string> ListAddresses(Node node) =>
     [

@@ -22,6 +22,9 @@ internal sealed record AccessRule(string Service, string Name, string Chain)
     internal static AccessRule From(ServiceAccess service) => new(service.Name, "allow", $"to-{service.Name}-{service.Id}");
 }
 
+/// <summary>A <see cref="MemberAddress"/>, read.</summary>
+internal readonly record struct Member(IPAddress Address, string Network, ServiceId Service);
+
 /// <summary>The <c>allow</c> of a published port.</summary>
 /// <param name="HostIp">Null: every address of a node.</param>
 internal sealed record PortRule(ServiceAccess Service, PortConfig Config, IPAddress? HostIp)
@@ -55,7 +58,7 @@ internal sealed class AccessPolicy
         closed = table.Services.Where(service => service.Allow.Count > 0).ToDictionary(service => service.Id);
         nodes = table.Nodes.ToDictionary(node => node.Id, node => Read(node.Addresses));
         NodeAddresses = [.. nodes.Values.SelectMany(addresses => addresses)];
-        Members = [.. table.Members.SelectMany(one => Read([one.Address]), (one, at) => (at, one.NetworkId.Value, one.ServiceId))];
+        Members = [.. from one in table.Members from at in Read([one.Address]) select new Member(at, one.NetworkId.Value, one.ServiceId)];
         foreach (var (address, _, service) in Members)
             owners[address] = service;
         Ports = [.. from one in table.Services from port in one.Ports select new PortRule(one, port, Read([port.HostIp]).FirstOrDefault())];
@@ -75,7 +78,7 @@ internal sealed class AccessPolicy
 
     internal AccessTable Table { get; }
 
-    internal ImmutableArray<(IPAddress Address, string Network, ServiceId Service)> Members { get; }
+    internal ImmutableArray<Member> Members { get; }
 
     /// <summary>Of all nodes, with the floating addresses.</summary>
     internal HashSet<IPAddress> NodeAddresses { get; }
@@ -84,8 +87,9 @@ internal sealed class AccessPolicy
     internal ImmutableArray<PortRule> Ports { get; }
 
     /// <summary>The service with <c>allow</c> that has the address; null if it is open.</summary>
-    internal ServiceAccess? FindClosed(IPAddress address) =>
-        owners.TryGetValue(address, out var service) ? closed.GetValueOrDefault(service) : null;
+    internal ServiceAccess? FindClosed(IPAddress address) => owners.TryGetValue(address, out var service) ? FindClosed(service) : null;
+
+    internal ServiceAccess? FindClosed(ServiceId service) => closed.GetValueOrDefault(service);
 
     /// <summary>The service that refuses a connection between two containers on one network; null if it is admitted.</summary>
     internal ServiceAccess? FindRefusing(IPAddress source, IPAddress destination) =>

@@ -31,6 +31,7 @@ internal sealed class BridgeAccessRules
     private static readonly NftKeySet Previews = new("previews", default, InputName);
     private static readonly NftKeySet Checked = new("checked", default, InputName);
     private static readonly NftKeySet Macs = new("macs", default, InputName, SourceMac);
+    private static readonly NftKeySet Advertisers = new("advertisers", default, InputName) { IsVerdictMap = true };
     private static readonly NftKeySet ClosedLinks = new("closed-links", default, OutputName) { IsVerdictMap = true };
     private static readonly Sets Ipv4 = new(AddressFamily.InterNetwork), Ipv6 = new(AddressFamily.InterNetworkV6);
     private static readonly Sets[] Families = [Ipv4, Ipv6];
@@ -45,7 +46,7 @@ internal sealed class BridgeAccessRules
     {
         var networks = host.Links.Select(link => link.Endpoint.NetworkId).ToHashSet();
         var members = host.Policy.Members.Where(member => networks.Contains(member.Network)).ToList();
-        var targets = members.Where(member => host.Policy.FindClosed(member.Address) is not null).ToList();
+        var targets = ListTargets(host, members);
         var guarded = targets.Select(target => target.Network).ToHashSet();
         var confined = host.Links.FindAll(link => link.Container.Request.ClosesMetadata);
         var checkedLinks = host.Links.FindAll(link => link.Container.Request.IsPreview || guarded.Contains(link.Endpoint.NetworkId));
@@ -54,11 +55,21 @@ internal sealed class BridgeAccessRules
         if (checkedLinks.Count > 0)
             CheckSenders(checkedLinks, host.ListNeighboursOfPreviews());
         if (targets.Count > 0)
-            CloseServices(host, targets.Select(target => target.Address), members.ToLookup(one => one.Service.Value, one => one.Address));
+            CloseServices(host, targets, members.ToLookup(one => one.Service.Value, one => one.Address));
         var parts = (confined.Count > 0, checkedLinks.Count > 0, targets.Count > 0);
         if (!table.IsEmpty)
             table.Declare("prerouting", $"{parts}", chain => WritePrerouting(chain, host.Names, parts), (NftHook.PreRouting, Priority));
         return table;
+    }
+
+    /// <summary>The table lacks the tasks that the managers have given up, and a node that was lost may still run them.</summary>
+    private static List<Member> ListTargets(AccessInputs host, List<Member> members)
+    {
+        var own = from link in host.Links
+                  where link.Container.Request.Service is not null
+                  from address in link.Endpoint.Addresses
+                  select new Member(address, link.Endpoint.NetworkId, new(link.Container.Request.Service!));
+        return [.. own.Concat(members).Where(one => host.Policy.FindClosed(one.Service) is not null).DistinctBy(one => one.Address)];
     }
 
     private void CloseMetadata(List<ContainerLink> links, IEnumerable<IPAddress> addresses)
@@ -79,7 +90,7 @@ internal sealed class BridgeAccessRules
     private void CheckSenders(List<ContainerLink> links, IEnumerable<IPAddress> neighbours)
     {
         Declare(sets => sets.Own, sets => sets.Neighbours);
-        Array.ForEach([Checked, Macs, Previews], set => table.Declare(set));
+        Array.ForEach([Checked, Macs, Previews, Advertisers], set => table.Declare(set));
         foreach (var link in links)
         {
             var name = NftKeys.From(link.Name);
@@ -89,6 +100,8 @@ internal sealed class BridgeAccessRules
                 table.Add(Of(address).Own, [.. name, .. NftKeys.From(address)]);
             if (link.Container.Request.IsPreview)
                 table.Add(Previews, name);
+            if (link.Endpoint.Address6 is { } advertised)
+                AllowAdvertisement(link.Name, advertised);
         }
 
         foreach (var address in neighbours)
@@ -98,18 +111,25 @@ internal sealed class BridgeAccessRules
         table.Declare(Check, "", WriteCheck);
         table.Declare(Advertisement, "", chain =>
         {
-            chain.Add(NftVerdict.Return, rule => rule.In(Ipv6.Own, InputName, ClaimedAddress));
-            chain.Add(NftVerdict.Return, rule => rule.AdvertisesLinkLocal());
+            chain.Add(rule => rule.In(Advertisers));
+            chain.Add(NftVerdict.Return, rule => rule.Advertises([0xfe, 0x80]));
             chain.Jump(AccessRule.Forged.Chain, _ => { });
         });
     }
 
+    /// <summary>A chain for each link, because nft could not read a listing again that has an advertisement's target in a key.</summary>
+    private void AllowAdvertisement(string link, IPAddress own)
+    {
+        table.Add(Advertisers, NftKeys.From(link), link);
+        table.Declare(link, $"{own}", chain => chain.Add(NftVerdict.Accept, rule => rule.Advertises(own.GetAddressBytes())));
+    }
+
     /// <param name="addresses">Those of each service on the host's networks.</param>
-    private void CloseServices(AccessInputs host, IEnumerable<IPAddress> targets, ILookup<string, IPAddress> addresses)
+    private void CloseServices(AccessInputs host, List<Member> targets, ILookup<string, IPAddress> addresses)
     {
         Declare(sets => sets.Targets, sets => sets.Senders, sets => sets.Closed, sets => sets.Flows);
         table.Declare(ClosedLinks);
-        foreach (var service in targets.GroupBy(target => host.Policy.FindClosed(target)!))
+        foreach (var service in targets.GroupBy(target => host.Policy.FindClosed(target.Service)!, target => target.Address))
         {
             var (to, from) = (AccessRule.From(service.Key).Chain, $"from-{service.Key.Name}-{service.Key.Id}");
             DeclareService(service.Key, from);
@@ -123,9 +143,10 @@ internal sealed class BridgeAccessRules
             }
         }
 
+        var owners = targets.ToDictionary(target => target.Address, target => host.Policy.FindClosed(target.Service)!);
         foreach (var link in host.Links)
         {
-            if (link.Endpoint.Addresses is [var address, ..] && host.Policy.FindClosed(address) is { } service)
+            if (link.Endpoint.Addresses is [var address, ..] && owners.TryGetValue(address, out var service))
                 table.Add(ClosedLinks, NftKeys.From(link.Name), AccessRule.From(service).Chain);
         }
 
@@ -198,7 +219,7 @@ internal sealed class BridgeAccessRules
         chain.Add(NftVerdict.Return, rule =>
         {
             rule.CarriesArp();
-            rule.In(Ipv4.Own, InputName, ClaimedAddress);
+            rule.In(Ipv4.Own, InputName, ArpSender);
         });
 
         // Neighbour discovery and multicast listeners use these sources.

@@ -12,7 +12,7 @@ internal sealed record NetworksFile(ImmutableArray<HostNetwork> Networks);
 
 /// <summary>
 /// The state of the networks in <c>data-root/network</c>. A crash leaves each file as before or after a write. Namespaces and rules are
-/// gone after a reboot, so only the networks are flushed to disk; after a power cut the other files may be empty.
+/// gone after a reboot, so only networks and access rules are flushed to disk; after a power cut the other files may be empty.
 /// </summary>
 internal sealed class NetworkStore(string root, CorruptRecordStore unreadable)
 {
@@ -45,13 +45,16 @@ internal sealed class NetworkStore(string root, CorruptRecordStore unreadable)
     internal AccessTable? LoadAccess() =>
         Load(Path.Combine(root, "access.json"), Json(ModelJson.Type<AccessTable>()), "the rules about who may connect", _ => true);
 
-    /// <summary>A host without rules has no file.</summary>
+    /// <summary>A table with rules is flushed: a port that outlasts a power cut must not lose its rule.</summary>
     internal void SaveAccess(AccessTable table)
     {
+        var path = Path.Combine(root, "access.json");
         if (table.IsEmpty)
-            File.Delete(Path.Combine(root, "access.json"));
+            File.Delete(path);
+        else if (table.Services.Count == 0)
+            Save(path, table, ModelJson.Type<AccessTable>());
         else
-            Save(Path.Combine(root, "access.json"), table, ModelJson.Type<AccessTable>());
+            AtomicFile.Replace(path, ModelJson.Write(table));
     }
 
     internal IReadOnlyList<SandboxFile> LoadSandboxes() =>

@@ -36,11 +36,14 @@ public sealed class NodeAccessTests
     public async Task A_connection_to_a_port_ends_with_its_right()
     {
         await using var world = await CreateAsync();
-        await PublishAsync(world, 8080, Outside);
+        await PublishAsync(world, 90, Outside);
+        using var listener = await world.OpenAsync("db", IPAddress.Any);
+        listener.Bind(new IPEndPoint(IPAddress.Any, 90));
+        listener.Listen();
         using var socket = await world.OpenAsync("outside", IPAddress.Any);
-        await socket.ConnectAsync(IPAddress.Parse(Host), 8080, TestContext.Current.CancellationToken);
+        await socket.ConnectAsync(IPAddress.Parse(Host), 90, TestContext.Current.CancellationToken);
 
-        await PublishAsync(world, 8080, "203.0.113.7");
+        await PublishAsync(world, 90, "203.0.113.7");
 
         socket.Send("hello"u8);
         await Assert.ThrowsAsync<SocketException>(() => socket.ReceiveAsync(new byte[1], TestContext.Current.CancellationToken).AsTask());
@@ -101,11 +104,12 @@ public sealed class NodeAccessTests
 
     private static async Task PublishAsync(AccessWorld world, int port, params string[] allow)
     {
+        var target = port == 8080 ? 80 : port;
         await world.Host.Networks.ApplyAccessAsync(
-            Table(["api"], new PortConfig { PublishedPort = port, TargetPort = 80, Allow = allow }), default);
+            Table(["api"], new PortConfig { PublishedPort = port, TargetPort = target, Allow = allow }), default);
         var published = new PublishedPort
         {
-            ServiceId = "db", ServiceName = "db", Protocol = PortProtocol.Tcp, Port = port, TargetPort = 80,
+            ServiceId = "db", ServiceName = "db", Protocol = PortProtocol.Tcp, Port = port, TargetPort = target,
             Backends = [new(IPAddress.Parse(Address("db")))],
         };
         await world.Host.Networks.ApplyServicesAsync(new() { Version = 1, Ports = [published] }, default);

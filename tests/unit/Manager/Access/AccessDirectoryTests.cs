@@ -3,18 +3,19 @@ using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Protocol;
+using Orchestrator.Tests.Doubles;
 using Orchestrator.Tests.Unit.Manager.Dispatch;
 
 namespace Orchestrator.Tests.Unit.Manager.Access;
 
-public sealed class AccessTableTests
+public sealed class AccessDirectoryTests
 {
     private static readonly string[] Names = ["db", "api", "api2", "other"];
 
     private readonly Scene scene = new(nodes: 3);
 
     [Fact]
-    public void A_cluster_without_rules_sends_no_table()
+    public void A_cluster_without_rules_sends_no_service_and_no_address_of_a_task()
     {
         var dispatch = new DispatchScene(scene);
         scene.Network("net");
@@ -23,7 +24,7 @@ public sealed class AccessTableTests
 
         dispatch[1].Next();
 
-        Assert.All(dispatch[1].Parts, message => Assert.Null(message.AccessChanges));
+        Assert.True(dispatch[1].Access is { Services: [], Members: [] });
     }
 
     [Fact]
