@@ -61,7 +61,7 @@ public static class NftKeyExpressions
         }
 
         /// <summary>For a neighbour advertisement: its target begins with these bytes.</summary>
-        public void Advertises(ReadOnlySpan<byte> target)
+        public void Advertises(byte[] target)
         {
             rule.Payload(TransportHeader, 8, (uint)target.Length, Register);
             rule.Compare(NftExpressions.Equal, target);
@@ -121,7 +121,7 @@ public static class NftKeyExpressions
         }
     }
 
-    private static void EtherType(NftExpressions rule, ReadOnlySpan<byte> type)
+    private static void EtherType(NftExpressions rule, byte[] type)
     {
         rule.Meta(1, Register);
         rule.Compare(NftExpressions.Equal, type);

@@ -6,7 +6,7 @@ internal enum FeedParts
 {
     None = 0,
 
-    /// <summary>The managers, the node's role, the trusted roots, removed nodes, the registry, floating addresses and access rules.</summary>
+    /// <summary>Managers, the node's role, trusted roots, removed nodes, the registry, floating addresses and access rules.</summary>
     Cluster = 1,
 
     /// <summary>Secrets, configs and registry logins.</summary>

@@ -43,7 +43,10 @@ public sealed record MemberAddress(
     [property: JsonPropertyName("ServiceID")] ServiceId ServiceId);
 
 /// <summary>The addresses of a node. The entry with an empty id has the floating addresses.</summary>
-public sealed record AddressesOfNode([property: JsonPropertyName("ID")] NodeId Id, IReadOnlyList<string> Addresses);
+public sealed record AddressesOfNode([property: JsonPropertyName("ID")] NodeId Id, IReadOnlyList<string> Addresses)
+{
+    public IReadOnlyList<string> Addresses { get; init => field = value ?? []; } = Addresses ?? [];
+}
 
 /// <summary>The difference between two <see cref="AccessTable"/>s. An added entry replaces the one with its key.</summary>
 public sealed record AccessChanges

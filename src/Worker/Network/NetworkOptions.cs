@@ -60,5 +60,5 @@ internal sealed record NetworkOptions
     } = 8;
 
     /// <summary>The addresses that <see cref="SandboxRequest.ClosesMetadata"/> closes.</summary>
-    internal ImmutableArray<IPAddress> MetadataAddresses { get; init; } = Access.AccessPolicy.MetadataAddresses;
+    internal ImmutableArray<IPAddress> MetadataAddresses { get; init; } = MetadataServices.Addresses;
 }

@@ -7,6 +7,31 @@ public sealed class AccessTests
     private static readonly string Matrix = $"/usr/bin/python3 {Checkout.At("tests/acceptance/Access/matrix.py")}";
 
     [Fact]
+    public async Task A_closed_service_admits_its_client_on_another_node_until_a_deploy_takes_the_right_away()
+    {
+        await using var lab = await LabCluster.UpAsync(2, "--managers", "1");
+        const string Server = "image: 'busybox:latest', init: true, command: [httpd, -f, -h, /etc]";
+        var orch = lab.Orch();
+        await DeployAsync("api");
+        await orch.RunAsync("exec shop_api timeout 20 wget -qO /dev/null db/hostname");
+        await orch.ExitsAsync("network trace shop_other db:80", 3, "allow.* of service shop_db");
+        var containers = await lab.Orch("host2").RunAsync("ps -q");
+
+        await DeployAsync("other");
+
+        await orch.EventuallyAsync("exec shop_other timeout 2 wget -qO /dev/null db/hostname");
+        await orch.ExitsAsync("network trace shop_api db:80", 3, "allow.* of service shop_db");
+        Assert.Equal(containers, await lab.Orch("host2").RunAsync("ps -q"));
+
+        Task DeployAsync(string client) => orch.WithInput($$"""
+            services:
+              db: { {{Server}}, deploy: {placement: {constraints: [node.hostname==host2] } }, x-orch: {allow: [{{client}}]} }
+              api: { {{Server}}, deploy: {placement: {constraints: [node.hostname==host1] } } }
+              other: { {{Server}} }
+            """).RunAsync("stack deploy -q --resolve-image never -c - shop");
+    }
+
+    [Fact]
     public async Task Every_source_reaches_what_the_model_says_through_an_update_a_drain_and_without_daemons()
     {
         await using var lab = await LabCluster.UpAsync(3);

@@ -45,6 +45,7 @@ public sealed partial class MarkerTests
         UpdateConfig.FailureAction UpdateConfig.Order VolumeOptions.Labels VolumeOptions.Subpath
         ErrorServiceConfig.Query ErrorServiceConfig.Service ForwardAuthConfig.Host ForwardAuthConfig.Login HttpRoute.ErrorPage
         HttpRoute.CompressTypes
+        PortConfig.Allow ServiceExtension.Allow
         """;
 
     [Fact]

@@ -108,7 +108,7 @@ public sealed partial class LayeringTests
         + "Takeover Membership "
         + "Api Disks Conditions Metrics Tracing Usage Diagnosis Offline Host")]
     [InlineData("Orchestrator.Worker.Network",
-        "Plan Overlay State Firewalls WireGuard Bridge FastPath Kernel Macvlan Ports Services Resets Setup Drivers Sandboxes "
+        "Plan Overlay State Access Firewalls WireGuard Bridge FastPath Kernel Macvlan Ports Services Resets Setup Drivers Sandboxes "
         + "Reconciliation Tracing Host")]
     public void A_folder_depends_only_on_earlier_ones(string module, string folders)
     {

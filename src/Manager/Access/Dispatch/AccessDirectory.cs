@@ -70,7 +70,8 @@ internal sealed class AccessDirectory
             concerned.UnionWith(Rows.Services.Keys);
         foreach (var id in concerned)
         {
-            var (known, next) = (Rows.Services.GetValueOrDefault(id), AccessTablePlan.Describe(state, state.Services.GetValueOrDefault(id)));
+            var known = Rows.Services.GetValueOrDefault(id);
+            var next = AccessTablePlan.Describe(state, state.Services.GetValueOrDefault(id));
             var isSame = known is null || next is null ? known == next : ModelJson.Digest(known) == ModelJson.Digest(next);
             if (!isSame)
                 Rows = Rows with { Services = Rows.Services.SetOrRemove(id, next) };

@@ -6,7 +6,6 @@ using Orchestrator.Runtime.Network;
 using Orchestrator.Runtime.Wire;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Protocol;
-using Orchestrator.Worker.Network.Access;
 using Orchestrator.Worker.Network.Bridge;
 using Orchestrator.Worker.Network.Drivers;
 using Orchestrator.Worker.Network.Kernel;

@@ -1,9 +1,10 @@
 using Orchestrator.Shared.Protocol;
+using Orchestrator.Worker.Network.Access;
 using Orchestrator.Worker.Network.Kernel;
 using Orchestrator.Worker.Network.Resets;
 using Orchestrator.Worker.Network.State;
 
-namespace Orchestrator.Worker.Network.Access;
+namespace Orchestrator.Worker.Network.Reconciliation;
 
 /// <summary>Puts the managers' access table into effect, ends the connections that it no longer admits, and stores it.</summary>
 internal sealed class AccessUpdater(HostState state, HostKernel kernel, NetworkStore store, ConnectionResetter resetter)
