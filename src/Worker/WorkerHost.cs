@@ -233,11 +233,11 @@ public sealed partial class WorkerHost : IAsyncDisposable
             new AgentOptions
             {
                 Node = boot.Node, Boot = boot,
-                Description = await DescribeAsync(),
+                Description = await DescribeAsync() with { PublishAddress = options.Defaults.HostAddress?.ToString() },
                 PathMtu = networks.PathMtu,
                 UsedRanges = UsedRangesAsync,
                 TunnelKey = networks.TunnelKey,
-                WireGuard = networks.WireGuard,
+                WireGuard = networks.WireGuard, DeniedPorts = () => networks.Firewall.DeniedPorts,
                 Labels = () => settings.LabelValues, FloatingAddresses = () => Floating.Reported, NeedsVrrp2 = () => Floating.NeedsVrrp2,
                 GenericResources = () => settings.Offered(Cdi),
                 VolumeDrivers = VolumeDriversAsync, TryGlusterFs = SharedFolders.TryGlusterFsAsync,

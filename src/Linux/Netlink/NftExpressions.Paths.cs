@@ -238,12 +238,12 @@ public readonly partial struct NftExpressions
         }
     }
 
-    private void IptablesMatch(string name, ReadOnlySpan<byte> info)
+    private void IptablesMatch(string name, ReadOnlySpan<byte> info, uint revision = 0)
     {
         using (Expression("match"))
         {
             batch.Attribute(1, name);
-            batch.AttributeBig32(2, 0);
+            batch.AttributeBig32(2, revision);
             batch.Attribute(3, info);
         }
     }

@@ -21,11 +21,15 @@ public enum NftField
 
     /// <summary>The source port and the destination port in one value.</summary>
     BothPorts,
+    TcpFlags,
     ConnectionState,
     ConnectionStatus,
 
     /// <summary>One byte: 1 if IPsec has decrypted the packet.</summary>
     IpsecPath,
+
+    /// <summary>A limit on the packets or connections, of all clients or of each. It has no value.</summary>
+    Rate,
 }
 
 /// <summary>A range of register values, both ends included. The kernel compares them byte by byte.</summary>
@@ -46,6 +50,9 @@ public sealed record NftCondition(NftField Field, bool Negated, params Immutable
 {
     /// <summary>A condition that this program cannot evaluate.</summary>
     public static NftCondition Unknown { get; } = new(NftField.Other, Negated: false);
+
+    /// <summary>A limit, which depends on earlier packets.</summary>
+    public static NftCondition Limit { get; } = new(NftField.Rate, Negated: false);
 
     /// <summary>Empty: all bits count.</summary>
     public ImmutableArray<byte> Mask { get; init; } = [];

@@ -76,7 +76,7 @@ internal sealed class NftRuleReader
                 break;
             default:
                 loaded = (NftField.Other, null, []);
-                conditions.Add(NftCondition.Unknown);
+                conditions.Add(name is "limit" or "connlimit" or "dynset" ? NftCondition.Limit : NftCondition.Unknown);
                 break;
         }
     }
@@ -105,6 +105,7 @@ internal sealed class NftRuleReader
         ("payload", 2, 0, 4) => NftField.BothPorts,
         ("payload", 2, 0, 2) => NftField.SourcePort,
         ("payload", 2, 2, 2) => NftField.DestinationPort,
+        ("payload", 2, 13, 1) => NftField.TcpFlags,
         _ => NftField.Other,
     };
 

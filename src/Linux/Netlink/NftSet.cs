@@ -58,6 +58,30 @@ public sealed record NftSet(bool HasIntervals, ImmutableArray<NftElement> Elemen
         return nearest is { EndsInterval: false } ? nearest : Elements.FirstOrDefault(element => element.Key.IsEmpty);
     }
 
+    /// <summary>The keys of each element in ascending order, without the element that matches every other key.</summary>
+    public IEnumerable<(NftRange Range, NftElement Element)> ListRanges()
+    {
+        // Where one interval ends and the next begins, the end comes first.
+        var sorted = Elements.Where(element => !element.Key.IsEmpty)
+            .OrderBy(element => Convert.ToHexString(element.Key.AsSpan()), StringComparer.Ordinal).ThenBy(element => !element.EndsInterval)
+            .ToList();
+        foreach (var (index, element) in sorted.Index().Where(one => !one.Item.EndsInterval))
+        {
+            // An interval without an end reaches the highest key, which precedes zero.
+            var end = index + 1 < sorted.Count ? sorted[index + 1].Key : [.. new byte[element.Key.Length]];
+            yield return (new(element.Key, HasIntervals ? Preceding(end) : element.Key), element);
+        }
+    }
+
+    private static ImmutableArray<byte> Preceding(ImmutableArray<byte> key)
+    {
+        var bytes = key.ToArray();
+        var borrows = true;
+        for (var i = bytes.Length - 1; i >= 0 && borrows; i--)
+            borrows = unchecked(bytes[i]--) == 0;
+        return [.. bytes];
+    }
+
     private static ImmutableArray<NftElement> ReadElements(NetlinkSocket socket, NftChainInfo chain, string name)
     {
         var found = ImmutableArray.CreateBuilder<NftElement>();

@@ -14,18 +14,19 @@ internal static class XtMatchReader
     /// <summary>XT_POLICY_MATCH_IN.</summary>
     internal const byte PolicyInbound = 1;
 
+    /// <summary>A rewritten destination, among the states of iptables and in the status of nf_tables.</summary>
+    internal const int StateRewritten = 1 << 7, StatusRewritten = 1 << 5;
+
     /// <summary>The flag of a conntrack match that was written as <c>-m state</c>.</summary>
     private const int StateAlias = 1 << 13;
 
     private const int PolicyNone = 4;
     private const int StateNew = 8;
-    private const int StateRewritten = 1 << 7;
-    private const int StatusRewritten = 1 << 5;
 
     internal static ImmutableArray<NftCondition> Read(string name, uint revision, ReadOnlySpan<byte> info) => (name, revision) switch
     {
-        ("tcp", 0) when info.Length >= 12 => Ports(info, inverted: info[11], hasOptions: info[8] != 0 || info[9] != 0),
-        ("udp", 0) when info.Length >= 9 => Ports(info, inverted: info[8], hasOptions: false),
+        ("tcp", 0) when info.Length >= 12 => [.. Ports(info, inverted: info[11]), .. TcpHeader(info)],
+        ("udp", 0) when info.Length >= 9 => Ports(info, inverted: info[8]),
         ("multiport", 1) when info.Length >= 48 && info[0] == 1 => [DestinationPorts(info)],
         ("state", 0) when info.Length >= 4 => [State(Word(info, 0), negated: false)],
         ("conntrack", 2 or 3) when info.Length >= 152 && (Word(info, 146) & ~StateAlias) == 1 =>
@@ -33,19 +34,27 @@ internal static class XtMatchReader
         ("addrtype", 1) when info.Length >= 8 && Word(info, 0) == 0 && Word(info, 4) is 0 or 2 =>
             [DestinationTypes(Word(info, 2), negated: Word(info, 4) == 2)],
         ("policy", 0) when info.Length >= PolicyFlags + 4 && (info[PolicyFlags] & PolicyInbound) != 0 => Policy(info),
+        ("limit" or "hashlimit" or "connlimit" or "recent", _) => [NftCondition.Limit],
         _ => [NftCondition.Unknown],
     };
 
     /// <summary>struct xt_tcp and struct xt_udp begin with the ranges of source and destination ports.</summary>
-    private static ImmutableArray<NftCondition> Ports(ReadOnlySpan<byte> info, byte inverted, bool hasOptions)
+    private static ImmutableArray<NftCondition> Ports(ReadOnlySpan<byte> info, byte inverted)
     {
         var destination = new NftCondition(NftField.DestinationPort, (inverted & 2) != 0, PortRange(Word(info, 4), Word(info, 6)));
         var hasSource = Word(info, 0) != 0 || Word(info, 2) != ushort.MaxValue;
-        ImmutableArray<NftCondition> ports = hasSource
+        return hasSource
             ? [destination, new(NftField.SourcePort, (inverted & 1) != 0, PortRange(Word(info, 0), Word(info, 2)))]
             : [destination];
-        return hasOptions ? ports.Add(NftCondition.Unknown) : ports;
     }
+
+    /// <summary>struct xt_tcp goes on with an option, a mask of flags, and the flags that must be set.</summary>
+    private static ImmutableArray<NftCondition> TcpHeader(ReadOnlySpan<byte> info) => (info[8], info[9]) switch
+    {
+        (0, 0) => [],
+        (0, var mask) => [new(NftField.TcpFlags, (info[11] & 4) != 0, new NftRange([info[10]])) { Mask = [mask] }],
+        _ => [NftCondition.Unknown],
+    };
 
     /// <summary>struct xt_multiport_v1: a port with a flag begins a range, which the next port ends.</summary>
     private static NftCondition DestinationPorts(ReadOnlySpan<byte> info)

@@ -144,6 +144,12 @@ public sealed record NodeDescription
     /// <summary>True if the node's keepalived has wrong checksums in version 3 of VRRP; else null. Not in Docker's API.</summary>
     public bool? NeedsVrrp2 { get; init; }
 
+    /// <summary>The ports that the node's firewall denies at the node's address; null: none. Not in Docker's API.</summary>
+    public IReadOnlyList<Networking.DeniedPorts>? DeniedPorts { get; init; }
+
+    /// <summary>The daemon's setting <c>ip</c>: the address of ports that name none; null: all. Not in Docker's API.</summary>
+    public string? PublishAddress { get; init; }
+
     /// <summary>True if other nodes cannot connect to the node's address, as behind NAT; else null. Not in Docker's API.</summary>
     [JsonPropertyName("CallsOut")] public bool? IsBehindNat { get; init; }
 
@@ -172,6 +178,9 @@ public sealed record NodeDescription
 
     /// <summary>The CSI plugins that can mount cluster volumes on the host.</summary>
     [JsonPropertyName("CSIInfo")] public IReadOnlyList<NodeCsiInfo> CsiInfo { get; init => field = value ?? []; } = [];
+
+    /// <summary>Whether a published port may be closed at the node's address.</summary>
+    public bool RestrictsPorts() => DeniedPorts is [_, ..] || PublishAddress is not null;
 }
 
 /// <summary>An operating system and CPU architecture, which a node has or a task's placement requires.</summary>

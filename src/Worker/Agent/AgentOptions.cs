@@ -30,6 +30,9 @@ internal sealed record AgentOptions
     /// <summary>See <see cref="NodeDescription.NeedsVrrp2"/>.</summary>
     public Func<bool>? NeedsVrrp2 { get; init; }
 
+    /// <summary>See <see cref="NodeDescription.DeniedPorts"/>.</summary>
+    public Func<IReadOnlyList<Shared.Model.Networking.DeniedPorts>>? DeniedPorts { get; init; }
+
     /// <summary>The host's key for encrypted tunnels now. Null: that of the description (the simulation).</summary>
     public TunnelPublicKey? TunnelKey { get; init; }
 

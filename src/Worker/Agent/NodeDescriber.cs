@@ -35,6 +35,8 @@ internal sealed class NodeDescriber(AgentOptions options, TimeProvider time, ILo
                 known = known with { FloatingAddresses = floating };
             if (options.NeedsVrrp2?.Invoke() is { } needsVrrp2 && needsVrrp2 != (known.NeedsVrrp2 == true))
                 known = known with { NeedsVrrp2 = needsVrrp2 ? true : null };
+            if (options.DeniedPorts?.Invoke() is { } denied && !denied.SequenceEqual(known.DeniedPorts ?? []))
+                known = known with { DeniedPorts = denied.Count > 0 ? denied : null };
             if (options.TunnelKey?.Value is { } key && key != known.TunnelKey)
                 known = known with { TunnelKey = key };
             if (options.WireGuard?.AddTo(known) is { } reported && !ReferenceEquals(reported, known))

@@ -43,6 +43,9 @@ public sealed class TraceTests
         await BlamesAsync("client web:8080", "socket on host3");
 
         await DroppingAsync("host3", "forward", "tcp dport 80", () => BlamesAsync("host1 host2:8080", "firewall on host3"));
+        await DroppingAsync("host2", "input", "tcp dport 8080", () => Shell.EventuallyAsync(
+            "the published port closes", () => network.TryAsync("trace host1 host2:8080"),
+            traced => traced.Output.Contains("of chain c in table inet fault", StringComparison.Ordinal)));
         await DroppingAsync("host3", "input", "udp dport 4789", async () =>
         {
             await BlamesAsync("client web:80", "firewall on host3");

@@ -90,6 +90,8 @@ internal static class NodeSteps
                 HasGlusterFs = draft.Has(ApplyChanges.SharedFolders) ? command.Description.HasGlusterFs : null,
                 LacksGlusterServer = draft.Has(ClusterCapabilities.FolderServers) ? command.Description.LacksGlusterServer : null,
                 NeedsVrrp2 = draft.Has(ClusterCapabilities.VrrpNeeds) ? command.Description.NeedsVrrp2 : null,
+                DeniedPorts = draft.Has(ClusterCapabilities.ClosedPorts) ? command.Description.DeniedPorts : null,
+                PublishAddress = draft.Has(ClusterCapabilities.ClosedPorts) ? command.Description.PublishAddress : null,
                 CsiInfo = draft.Has(ApplyChanges.ClusterVolumes) ? command.Description.CsiInfo : [],
                 UsedRanges = draft.Has(ApplyChanges.ComposeNetworks)
                     ? command.Description.UsedRanges

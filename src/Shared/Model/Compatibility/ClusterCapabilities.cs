@@ -74,6 +74,12 @@ public static class ClusterCapabilities
     /// <summary>All nodes in one election have to use the same version.</summary>
     public static ClusterCapability Vrrp2 { get; } = Add(new("version 2 of VRRP", Release16, CapabilityScope.AllNodes));
 
+    /// <summary>Under an older manager, a deploy does not know where the nodes close published ports.</summary>
+    public static ClusterCapability ClosedPorts { get; } = Add(new("a node's closed ports", Release16, CapabilityScope.Managers)
+    {
+        StoredProperties = ["Description.DeniedPorts", "Description.PublishAddress"],
+    });
+
     public static ClusterCapability VrrpNeeds { get; } = Add(new("a node's need for VRRP 2", Release16, CapabilityScope.Managers)
     {
         StoredProperties = ["Description.NeedsVrrp2"],

@@ -22,11 +22,9 @@ internal sealed record FirewallDrop(NftChainInfo Chain, ulong? Rule)
 internal sealed class ChainEvaluation(Firewall firewall, FirstPacket packet, string? without)
 {
     /// <summary>NFT_JUMP_STACK_SIZE.</summary>
-    private const int MaxDepth = 16;
+    internal const int MaxDepth = 16;
 
-    /// <summary>The beginning of the names of sets that are written inside a rule.</summary>
-    private const string Anonymous = "__";
-
+    private readonly PacketConditions conditions = new(firewall, packet);
     private readonly List<NftChainInfo> path = [];
     private FirewallDrop? drop;
     private bool mayPass;
@@ -46,7 +44,7 @@ internal sealed class ChainEvaluation(Firewall firewall, FirstPacket packet, str
         foreach (var rule in firewall.Rules(chain).Where(rule => (rule.Verdict is not null || rule.VerdictMap is not null)
             && rule.Comment != without))
         {
-            var matches = Matches(chain, rule);
+            var matches = conditions.Matches(chain, rule);
             if (matches == false)
                 continue;
             var (verdict, target) = VerdictOf(chain, rule);
@@ -80,49 +78,9 @@ internal sealed class ChainEvaluation(Firewall firewall, FirstPacket packet, str
     {
         if (rule.VerdictMap is not { Set: { } name } map)
             return (rule.Verdict, firewall.Beside(chain, rule.Target));
-        if (Load(map) is { } key && firewall.Set(chain, name) is { } verdicts)
+        if (conditions.Load(map) is { } key && firewall.Set(chain, name) is { } verdicts)
             return verdicts.Lookup(key) is { } element ? (element.Verdict, firewall.Beside(chain, element.Target)) : default;
         mayPass = true;
         return default;
-    }
-
-    /// <summary>Null: no condition fails, and one cannot be evaluated.</summary>
-    private bool? Matches(NftChainInfo chain, NftRuleInfo rule)
-    {
-        bool? all = true;
-        foreach (var condition in rule.Conditions)
-        {
-            // A block list can have a million addresses, and is not worth reading.
-            var isBlockList = rule.Verdict == NftVerdict.Drop
-                && condition is { Field: NftField.SourceAddress, Negated: false, Set: { } name }
-                && !name.StartsWith(Anonymous, StringComparison.Ordinal);
-            var contains = isBlockList ? null : Contains(chain, condition);
-            if (contains is null)
-                all = null;
-            else if (contains == condition.Negated)
-                return false;
-        }
-
-        return all;
-    }
-
-    private bool? Contains(NftChainInfo chain, NftCondition condition)
-    {
-        // Clients and tunnels send from ports above 1023, so a rule for a server's replies, such as NTP's, is not for them.
-        if (condition is { Field: NftField.SourcePort, Set: null, Mask.IsEmpty: true } && condition.Ranges.All(range => range.Last[0] < 4))
-            return false;
-        if (Load(condition) is not { } value)
-            return null;
-        if (condition.Set is null)
-            return condition.Ranges.Any(range => range.Contains(value));
-        return firewall.Set(chain, condition.Set) is { } set ? set.Lookup(value) is not null : null;
-    }
-
-    private byte[]? Load(NftCondition condition)
-    {
-        var value = packet.Load(condition.Field);
-        for (var i = 0; value is not null && i < Math.Min(value.Length, condition.Mask.Length); i++)
-            value[i] &= condition.Mask[i];
-        return value;
     }
 }

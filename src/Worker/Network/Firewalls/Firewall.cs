@@ -42,13 +42,16 @@ public sealed class Firewall
     /// <summary>The chains whose rules have been read so far.</summary>
     internal IReadOnlyCollection<NftChainInfo> ReadChains => rules.Keys;
 
+    /// <summary>firewalld is loading its rules, so they are incomplete.</summary>
+    internal bool IsReloading { get; private init; }
+
     private ImmutableHashSet<(NftFamily Family, string Table)> Owned { get; init; } = [];
 
     /// <summary>The socket has to stay open while the result is in use.</summary>
     public static Firewall Read(NetlinkSocket netfilter)
     {
-        var tables = NftDump.Tables(netfilter).Where(table => table is { IsDormant: false, Name: not ReloadTable } && !IsOwn(table.Name))
-            .ToList();
+        var all = NftDump.Tables(netfilter);
+        var tables = all.Where(table => table is { IsDormant: false, Name: not ReloadTable } && !IsOwn(table.Name)).ToList();
         var found = tables.Count == 0
             ? []
             : NftDump.Chains(netfilter).Concat(NftDump.Chains(netfilter, AddressFamily.InterNetworkV6))
@@ -56,6 +59,7 @@ public sealed class Firewall
         return new(found, chain => NftDump.Rules(netfilter, chain), (chain, name) => NftSet.Read(netfilter, chain, name))
         {
             Owned = [.. tables.Where(table => table.HasOwner).Select(table => (table.Family, table.Name))],
+            IsReloading = all.Any(table => table.Name == ReloadTable),
         };
     }
 
@@ -70,11 +74,14 @@ public sealed class Firewall
     /// <param name="without">Leaves out the rules with this comment.</param>
     internal IReadOnlyList<FirewallDrop> Drops(NftHook hook, FirstPacket packet, string? without = null) =>
     [
-        .. BaseChains(hook).Where(chain => chain.Family == NftFamily.Inet || chain.Family == packet.Family.ToNft())
-            .Select(chain => new ChainEvaluation(this, packet, without).Run(chain)).OfType<FirewallDrop>(),
+        .. BaseChains(hook, packet.Family).Select(chain => new ChainEvaluation(this, packet, without).Run(chain)).OfType<FirewallDrop>(),
     ];
 
     internal IEnumerable<NftChainInfo> BaseChains(NftHook hook) => chains.Values.Where(chain => chain.Hook == hook);
+
+    /// <summary>Those that see packets of the family.</summary>
+    internal IEnumerable<NftChainInfo> BaseChains(NftHook hook, AddressFamily family) =>
+        BaseChains(hook).Where(chain => chain.Family == NftFamily.Inet || chain.Family == family.ToNft());
 
     /// <summary>The chain with this name in the same table.</summary>
     internal NftChainInfo? Beside(NftChainInfo chain, string name) => chains.GetValueOrDefault((chain.Family, chain.Table, name));

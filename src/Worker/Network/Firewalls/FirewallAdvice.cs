@@ -36,6 +36,11 @@ internal static class FirewallAdvice
         _ => $"{Nft(drop)} {protocol} dport {port} accept",
     };
 
+    /// <summary>For a rule that denies; null if <see cref="Input"/> helps. In firewalld, an added port comes after such a rule.</summary>
+    internal static string? Undeny(FirewallDrop denial) => denial.Chain.Table == Firewall.FirewalldTable
+        ? "remove the rich rule or the zone's source that denies it: \"firewall-cmd --list-all-zones\" shows them"
+        : null;
+
     /// <summary>The firewalld zone that an incoming packet has entered first; null if its chains do not show one.</summary>
     internal static string? ZoneOf(FirewallDrop drop)
     {

@@ -52,6 +52,7 @@ internal sealed record FirstPacket(string Input, string Output, byte Protocol)
         NftField.DestinationType when Protocol == VrrpGroup.ProtocolNumber => BitConverter.GetBytes(MulticastAddress),
         NftField.DestinationType => BitConverter.GetBytes(Output.Length == 0 ? LocalAddress : UnicastAddress),
         NftField.DestinationPort when Port is { } port => [(byte)(port >> 8), (byte)port],
+        NftField.TcpFlags when Protocol == NftExpressions.Tcp => [NftExpressions.Syn],
         NftField.ConnectionState => BitConverter.GetBytes(NewConnection),
         NftField.ConnectionStatus => BitConverter.GetBytes(IsRewritten ? DestinationRewritten : 0),
         NftField.IpsecPath => [IsDecrypted ? (byte)1 : (byte)0],

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Linux;
 using Orchestrator.Linux.Netlink;
+using Orchestrator.Worker.Network.Firewalls.Denials;
 using Orchestrator.Worker.Network.Plan;
 
 namespace Orchestrator.Worker.Network.Firewalls;
@@ -21,6 +22,9 @@ internal sealed class ForeignForwarding(NetlinkSocket netfilter, LinkNames names
 
     /// <summary>Set when other programs' rules, or the bridges that have to pass them, may have changed.</summary>
     internal FirewallSignal Changed { get; } = new();
+
+    /// <summary>The firewall's rules that close published ports.</summary>
+    internal DenialTable Denials { get; } = new(netfilter, names);
 
     /// <summary>Bridges whose names the user has chosen.</summary>
     internal ImmutableArray<string> Named { get; private set; } = [];
@@ -43,6 +47,7 @@ internal sealed class ForeignForwarding(NetlinkSocket netfilter, LinkNames names
         if (HasIpv6)
             wanted.AddRange(wanted.ConvertAll(one => one with { Packet = one.Packet with { Family = AddressFamily.InterNetworkV6 } }));
         var firewall = Firewall.Read(netfilter);
+        Denials.Follow(firewall, named); // first: the exemptions open the published ports
         if (!firewall.IsEmpty && Reconcile(firewall, wanted, log) is not null)
         {
             // The firewall may have changed its rules since they were read.
@@ -78,11 +83,10 @@ internal sealed class ForeignForwarding(NetlinkSocket netfilter, LinkNames names
 
     private void Withdraw(IEnumerable<NftChainInfo> chains, Predicate<NftRuleInfo> pick)
     {
+        string[] comments = [names.Table, names.WireGuardTable, names.FloatingTable, names.BridgedComment];
         foreach (var chain in chains.Where(chain => !Firewall.IsOwn(chain.Table)))
         {
-            var ours = NftDump.Rules(netfilter, chain)
-                .Where(rule => rule.Comment == names.Table || rule.Comment == names.WireGuardTable || rule.Comment == names.FloatingTable)
-                .Where(rule => pick(rule)).ToList();
+            var ours = NftDump.Rules(netfilter, chain).Where(rule => comments.Contains(rule.Comment) && pick(rule)).ToList();
             if (ours.Count == 0)
                 continue;
             var batch = new NftBatch(chain.Table, chain.Family);
@@ -98,6 +102,7 @@ internal sealed class ForeignForwarding(NetlinkSocket netfilter, LinkNames names
         foreach (var chain in new Exemptions(netfilter, firewall, names.Table)
             .Reconcile(NftHook.Forward, wanted, (table, error) => failure = (table, error)))
             log.ForeignForwardPolicy($"{chain.Table} {chain.Name}", $"added a rule that accepts packets of {names.Prefix}*");
+        new BridgedExemptions(netfilter, firewall, names, Named).Reconcile((table, error) => failure = (table, error));
         return failure;
     }
 

@@ -41,6 +41,11 @@ internal readonly record struct LinkNames(string InstanceId)
 
     internal string FloatingTable => Table + "-floating";
 
+    internal string DeniedTable => Table + "-denied";
+
+    /// <summary>Marks the rules for frames that stay on a bridge, in other programs' tables.</summary>
+    internal string BridgedComment => Table + "-bridged";
+
     internal string WireGuardPrefix => Prefix + "w";
 
     /// <summary>The WireGuard link on this UDP port.</summary>

@@ -4,7 +4,9 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Linux.Netlink;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Networking;
 using Orchestrator.Worker.Network.Firewalls;
+using Orchestrator.Worker.Network.Firewalls.Denials;
 using Orchestrator.Worker.Network.Kernel;
 using Orchestrator.Worker.Network.Overlay;
 using Orchestrator.Worker.Network.WireGuard;
@@ -28,6 +30,7 @@ internal sealed class FirewallMonitor(HostKernel kernel, NetworkOptions options,
     private static readonly TimeSpan MaxStartDelay = TimeSpan.FromSeconds(2);
 
     private readonly FirewalldZones zones = new(kernel.Names, options.SystemBus, time);
+    private readonly DenialMonitor denials = new(kernel.Thread, kernel.Bridges.Foreign.Denials, kernel.Names, time);
     private ImmutableDictionary<string, long> droppedSince = ImmutableDictionary<string, long>.Empty;
     private volatile IPEndPoint? cluster;
     private volatile IReadOnlyList<int>? proxyPorts; // null: not known yet
@@ -37,6 +40,9 @@ internal sealed class FirewallMonitor(HostKernel kernel, NetworkOptions options,
     private string? lastFailure;
 
     internal IPEndPoint? ClusterPort => cluster;
+
+    /// <inheritdoc cref="DenialMonitor.Ports"/>
+    internal IReadOnlyList<DeniedPorts> DeniedPorts => denials.Ports;
 
     internal string FloatingTable => kernel.Names.FloatingTable;
 
@@ -99,22 +105,23 @@ internal sealed class FirewallMonitor(HostKernel kernel, NetworkOptions options,
         {
             using var host = await kernel.Thread.RunAsync(Open);
             var firewall = Firewall.Read(host.Netfilter);
+            var untilRelease = await denials.CheckAsync(firewall, host.Route, cluster?.Address);
             if (firewall.IsEmpty)
-                return Report([], failure: null);
+                return Earlier(untilRelease, Report([], failure: null));
             var links = HostLinks.Read(host.Route);
             var failure = await RepairAsync(host, firewall, links, stop);
             repair?.TrySetResult();
             var check = new FirewallCheck(Firewall.Read(host.Netfilter), links);
-            return Report(
-                [
-                    .. check.Forwarded(kernel.Names.Bridge(""), kernel.Names.Prefix + "+"),
-                    .. host.Named.SelectMany(bridge => check.Forwarded(bridge, bridge)),
-                    .. check.FromPeers(host.Tunnels, cluster),
-                    .. check.ToWireGuard(host.Tunnels),
-                    .. check.ToProxy(proxyPorts ?? []),
-                    .. check.ToVrrpGroups(vrrpGroups ?? []),
-                ],
-                failure);
+            ImmutableArray<BlockedTraffic> blocked =
+            [
+                .. check.Forwarded(kernel.Names.Bridge(""), kernel.Names.Prefix + "+"),
+                .. host.Named.SelectMany(bridge => check.Forwarded(bridge, bridge)),
+                .. check.FromPeers(host.Tunnels, cluster),
+                .. check.ToWireGuard(host.Tunnels),
+                .. check.ToProxy(proxyPorts ?? []),
+                .. check.ToVrrpGroups(vrrpGroups ?? []),
+            ];
+            return Earlier(untilRelease, Report(blocked, failure));
         }
         finally
         {
@@ -136,6 +143,8 @@ internal sealed class FirewallMonitor(HostKernel kernel, NetworkOptions options,
             work.Failed($"the host's firewall: {error.Message}");
         }
     }
+
+    private static TimeSpan? Earlier(TimeSpan? one, TimeSpan? other) => new[] { one, other }.Min();
 
     /// <summary>Returns the reason if a part of the repair has failed.</summary>
     private async Task<string?> RepairAsync(Session host, Firewall firewall, HostLinks links, CancellationToken stop)

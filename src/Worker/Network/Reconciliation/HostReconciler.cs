@@ -63,6 +63,7 @@ internal sealed class HostReconciler(HostState state, HostKernel kernel, PortFor
         {
             // The rules first: they separate the networks.
             report.Run("the set of packet rules", ReconcileRules);
+            report.Run("the table that closes denied ports", kernel.Bridges.Foreign.Denials.Reconcile);
             if (isFull)
             {
                 report.Run("forwarding", ports.EnableForwarding);
@@ -100,7 +101,11 @@ internal sealed class HostReconciler(HostState state, HostKernel kernel, PortFor
             return false;
         var isDamaged = areRulesDamaged || !ports.Families.All(kernel.Bridges.HasRules);
         if (isDamaged)
+        {
+            kernel.Bridges.Foreign.Denials.Restore(); // before the ports open again
             ports.Restore();
+        }
+
         areRulesDamaged = false;
         kernel.Bridges.AdmitThroughForeignRules(state.NamedBridges, log);
         mayRulesDiffer = false;

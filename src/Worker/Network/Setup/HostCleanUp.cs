@@ -56,6 +56,7 @@ internal sealed class HostCleanUp(HostState state, HostKernel kernel, TimeProvid
             () => kernel.Bridges.Apply(RuleSet.Delete(kernel.Names, AddressFamily.InterNetwork)));
         work.Remove("notes about answers", kernel.Outliers[AddressFamily.InterNetwork].Delete);
         work.Remove("the isolation of the ingress network", kernel.Ingress.Delete);
+        work.Remove($"nft table {kernel.Names.DeniedTable}", kernel.Bridges.Foreign.Denials.Delete);
         work.Remove("accepts in other rule sets", kernel.Bridges.WithdrawFromForeignRules);
         foreach (var path in Namespaces.PinnedBelow(kernel.NetnsFolder))
             work.Remove($"namespace {path}", () => Namespaces.Unpin(path));

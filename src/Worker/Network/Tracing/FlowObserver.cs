@@ -138,6 +138,7 @@ internal sealed class FlowObserver(HostView view, ObservedNamespace host)
 
         if (published?.Backends is [var backend, ..] && packet.Input != ProbedRoute.Loopback)
         {
+            faults.AddRange(host.Denials(packet));
             var rewritten = packet with { Destination = IPAddress.Parse(backend.Address), Port = backend.Port, IsRewritten = true };
             if (host.RouteTo(rewritten.Destination!) is { } onward)
                 faults.AddRange(host.Drops(rewritten with { Output = onward.Link }, NftHook.Forward));

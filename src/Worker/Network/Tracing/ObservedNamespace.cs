@@ -6,6 +6,7 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Network.Firewalls;
+using Orchestrator.Worker.Network.Firewalls.Denials;
 
 namespace Orchestrator.Worker.Network.Tracing;
 
@@ -68,6 +69,16 @@ internal sealed class ObservedNamespace : IDisposable
         return hooks
             .SelectMany(hook => Firewall.Drops(hook, seen).Where(drop => drop.IsSure).Select(drop => Describe(hook, drop, packet)))
             .Take(1);
+    }
+
+    /// <summary>The rule of the host's firewall that closes a published port for the packet, if there is one.</summary>
+    internal IEnumerable<ProbeFault> Denials(FirstPacket packet)
+    {
+        var seen = packet with { Family = packet.Destination!.AddressFamily, InputIndex = Link(packet.Input)?.Index };
+        return
+            from drop in DenialChain.OfInput(Firewall).Select(chain => chain.Find(seen)).OfType<FirewallDrop>().Take(1)
+            let fault = Describe(NftHook.Input, drop, packet)
+            select fault with { Fix = FirewallAdvice.Undeny(drop) ?? fault.Fix };
     }
 
     public void Dispose()
