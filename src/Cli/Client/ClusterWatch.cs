@@ -23,7 +23,7 @@ internal sealed class ClusterWatch(
     /// <summary>Whether to watch all nodes too.</summary>
     internal bool WithNodes { get; init; }
 
-    /// <summary>Nodes without a condition may be left out.</summary>
+    /// <summary>Nodes without a condition may be left out, unless they restrict published ports.</summary>
     internal bool NodesOnlyForConditions { get; init; }
 
     /// <summary>Tasks come without their specs and networks, which are most of their text.</summary>

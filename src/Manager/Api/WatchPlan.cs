@@ -11,7 +11,7 @@ namespace Orchestrator.Manager.Api;
 /// <param name="Brief">Tasks come without their specs and networks, which are most of their text.</param>
 internal sealed record WatchFilters(ApiFilters? Services, ApiFilters? Tasks, ApiFilters? Nodes, bool Brief = false)
 {
-    /// <summary>Only nodes that have a condition match.</summary>
+    /// <summary>Only nodes that have a condition or restrict published ports match.</summary>
     internal bool NeedsConditions { get; init; }
 
     internal bool WithProblems { get; init; }
@@ -45,7 +45,7 @@ internal sealed class WatchedState(ClusterState state, WatchFilters filters, Nod
     /// <summary>The node with what Raft and gossip know of it; null if it does not match.</summary>
     internal (Node Stored, Node Shown)? Find(NodeId id) =>
         state.Nodes.GetValueOrDefault(id) is { } node && NodeApi.Matches(node, filters.Nodes!)
-            && (!filters.NeedsConditions || node.Status.Conditions.Count > 0)
+            && (!filters.NeedsConditions || state.NodeIndex.Notable.ContainsKey(id))
             ? (node, NodeApi.Shown(node, view))
             : null;
 
@@ -62,7 +62,7 @@ internal static class WatchPlan
     internal static WatchedChanges First(WatchedState now)
     {
         var (state, filters) = (now.State, now.Filters);
-        var nodes = filters.NeedsConditions ? state.NodeIndex.WithConditions : state.Nodes;
+        var nodes = filters.NeedsConditions ? state.NodeIndex.Notable : state.Nodes;
         return new()
         {
             Index = state.Index,

@@ -1,7 +1,6 @@
+using System.Diagnostics;
 using System.Globalization;
-using System.Net;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Networking;
 
 namespace Orchestrator.Cli.Commands.Progress;
@@ -12,10 +11,10 @@ internal static class ServiceAddressPlan
     private const int MaxAddresses = 6;
 
     /// <summary>
-    /// One line each for the routing mesh, for ports in host mode and for ports on loopback; without any, one for the service's name.
+    /// Lines for the routing mesh, for ports in host mode and for ports on loopback; without any, one for the service's name.
     /// </summary>
     /// <param name="running">The service's running tasks.</param>
-    /// <param name="nodes">The managers, the nodes with a conflict, and the nodes of tasks with ports in host mode, or more.</param>
+    /// <param name="nodes">At least the managers, the nodes that close a port, and those of tasks with ports in host mode.</param>
     internal static IEnumerable<string> Describe(Service service, IReadOnlyList<ServiceTask> running, IReadOnlyList<Node> nodes)
     {
         var name = service.Spec.Name;
@@ -27,25 +26,17 @@ internal static class ServiceAddressPlan
         }
 
         var ready = nodes.Where(n => n.Status.State == NodeState.Ready).ToList();
-        var open = MeshPorts(service).Where(p => running.Any(t => IsOpen(t, p))).ToList();
-        var mesh = open.FindAll(p => !IsOnLoopback(p));
-        var addresses = mesh.Select(p => (Port: p, Node: ready.Find(n => !n.HasConflictAt(p))))
-            .Where(found => found.Node is not null).Select(found => Address(found.Node, found.Port));
-        if (List(addresses) is { } shared)
-        {
-            var scope = mesh.Exists(p => !string.IsNullOrEmpty(p.HostIp)) ? ""
-                : ready.Exists(n => mesh.Exists(p => n.HasConflictAt(p))) ? " (not on every node)"
-                : " (on every node)";
-            yield return $"{name} answers at {shared}{scope}";
-        }
-
+        List<NodePort> mesh =
+        [
+            .. MeshPorts(service).Where(p => running.Any(t => IsOpen(t, p)))
+                .Select(p => ready.Select(n => new NodePort(n, p)).MaxBy(one => one.Reach)).OfType<NodePort>(),
+        ];
         var byId = nodes.ToDictionary(n => n.Id);
-        if (List(running.OrderBy(t => t.Slot).SelectMany(t => (t.Status.PortStatus?.Ports ?? []).Where(p => IsOpen(t, p))
-            .Where(p => !IsOnLoopback(p)).Select(p => Address(byId.GetValueOrDefault(t.NodeId), p)))) is { } own)
-            yield return $"{name} answers at {own}";
-        var local = open.Where(p => ready.Exists(n => !n.HasConflictAt(p)))
-            .Concat(running.SelectMany(t => (t.Status.PortStatus?.Ports ?? []).Where(p => IsOpen(t, p)))).Where(IsOnLoopback).ToList();
-        if (local.Count > 0)
+        var own = running.OrderBy(t => t.Slot).SelectMany(t => (t.Status.PortStatus?.Ports ?? []).Where(p => IsOpen(t, p))
+            .Select(p => new NodePort(byId.GetValueOrDefault(t.NodeId), p))).ToList();
+        foreach (var line in DescribeReach(name, mesh, ports => Scope(ports, ready)).Concat(DescribeReach(name, own, _ => "")))
+            yield return line;
+        if (mesh.Concat(own).Where(one => one.Reach == PortReach.Local).Select(one => one.Port).ToList() is [_, ..] local)
             yield return DescribeLoopback(name, local);
         var listens = running.SelectMany(t => t.Status.Listens).Distinct(StringComparer.Ordinal);
         if (service.Endpoint.Ports.Count == 0 && List(listens.Select(port => $"{name}:{WithoutTcp(port)}")) is { } inside)
@@ -65,6 +56,28 @@ internal static class ServiceAddressPlan
             yield return $"{routes[0].ServiceName} will answer at {waiting} once it has a certificate. See: orch route ls";
     }
 
+    /// <summary>One line for each reach that concerns other machines. A port that another program holds gets a warning instead.</summary>
+    /// <param name="scope">Says on which other nodes the same holds for these ports.</param>
+    private static IEnumerable<string> DescribeReach(string name, IEnumerable<NodePort> ports, Func<List<NodePort>, string> scope) =>
+        from same in ports.GroupBy(one => one.Reach).OrderByDescending(same => same.Key)
+        where same.Key is not (PortReach.Held or PortReach.Local)
+        let addresses = List(same.Select(one => Address(one.Node, one.Port))) + scope([.. same])
+        select same.Key switch
+        {
+            PortReach.Open => $"{name} answers at {addresses}",
+            PortReach.Limited => $"{name} answers only the clients that the node's firewall admits, at {addresses}",
+            PortReach.Denied => $"{name} is closed by a rule of the node's firewall at {addresses}",
+            _ => throw new UnreachableException(),
+        };
+
+    private static string Scope(List<NodePort> mesh, List<Node> ready)
+    {
+        if (mesh.Exists(one => !string.IsNullOrEmpty(one.Port.HostIp)))
+            return "";
+        var isAlike = mesh.TrueForAll(one => ready.TrueForAll(node => (one with { Node = node }).Reach == one.Reach));
+        return isAlike ? " (on every node)" : " (not on every node)";
+    }
+
     /// <summary>The machine that prints the line is rarely a node, and has a loopback of its own.</summary>
     private static string DescribeLoopback(string name, List<PortConfig> ports)
     {
@@ -82,8 +95,6 @@ internal static class ServiceAddressPlan
             .Select(attachment => attachment.NetworkId.Value).ToHashSet(StringComparer.Ordinal);
         return service.Spec.TaskTemplate.Networks is [_, ..] networks && networks.All(network => closed.Contains(network.Target));
     }
-
-    private static bool IsOnLoopback(PortConfig port) => IPAddress.TryParse(port.HostIp, out var address) && IPAddress.IsLoopback(address);
 
     private static IEnumerable<PortConfig> MeshPorts(Service service) =>
         service.Endpoint.Ports.Where(p => p.PublishMode == "ingress" && p.PublishedPort > 0);

@@ -190,13 +190,13 @@ internal sealed class VerdictWriter(Invocation call, WaitBaseline baseline)
     }
 
     /// <summary>One address is enough for the routing mesh, so the workers of a large cluster are listed only if they matter.</summary>
-    /// <param name="troubled">The nodes with a condition.</param>
+    /// <param name="troubled">The nodes with a condition, or that restrict published ports.</param>
     private async Task<IReadOnlyList<Node>> ReadNodesAsync(List<Service> services, IEnumerable<Node> troubled, CancellationToken stop)
     {
         if (!services.Exists(s => s.Endpoint.Ports.Count > 0))
             return [];
-        var needsAll = services.Exists(
-            s => PortWarningPlan.Conflicts(s, troubled).Any() || s.Endpoint.Ports.Any(p => p.PublishMode == "host"));
+        var needsAll = services.Exists(s => PortWarningPlan.Conflicts(s, troubled).Any()
+            || s.Endpoint.Ports.Any(p => p.PublishMode == "host" || troubled.Any(node => new NodePort(node, p).Reach != PortReach.Open)));
         var filters = needsAll ? null : EngineClient.Filters(Flags.Filters(null, ("role", "manager")));
         var nodes = await ReadOptionalAsync<Node>(EngineClient.Query("/nodes", ("filters", filters)), stop);
         return [.. nodes.OrderBy(NodeFaults.NameOf, StringComparer.Ordinal)];

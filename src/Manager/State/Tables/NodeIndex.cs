@@ -24,6 +24,9 @@ internal sealed record NodeIndex(BTreeMap<NodeId, Node> Managers, BTreeMap<NodeI
     /// <summary>The nodes that have a condition.</summary>
     internal BTreeMap<NodeId, Node> WithConditions { get; private init; } = BTreeMap<NodeId, Node>.Empty;
 
+    /// <summary>The nodes of which a deploy may have to warn: those with a condition, and those that restrict published ports.</summary>
+    internal BTreeMap<NodeId, Node> Notable { get; private init; } = BTreeMap<NodeId, Node>.Empty;
+
     /// <summary>The nodes that report volumes without an owner.</summary>
     internal BTreeMap<NodeId, Node> WithPlainVolumes { get; private init; } = BTreeMap<NodeId, Node>.Empty;
 
@@ -69,6 +72,8 @@ internal sealed record NodeIndex(BTreeMap<NodeId, Node> Managers, BTreeMap<NodeI
         {
             Down = Down.SetOrRemove(id, node?.Status.State == NodeState.Down ? node : null),
             WithConditions = WithConditions.SetOrRemove(id, node?.Status.Conditions.Count > 0 ? node : null),
+            Notable = Notable.SetOrRemove(
+                id, node?.Status.Conditions.Count > 0 || node?.Description?.RestrictsPorts() == true ? node : null),
             WithPlainVolumes = WithPlainVolumes.SetOrRemove(id, node?.Description?.Volumes?.Plain.Count > 0 ? node : null),
             WithDeviceVolumes = WithDeviceVolumes.SetOrRemove(id, node?.Description?.Volumes?.Devices.Count > 0 ? node : null),
             ByState = node is null ? byState : byState.AddCount((int)node.Status.State, 1, null),

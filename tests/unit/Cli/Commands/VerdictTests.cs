@@ -2,6 +2,7 @@ using Orchestrator.Cli.Commands.Progress;
 using Orchestrator.Cli.Commands.Tasks;
 using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Networking;
 using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Tests.Unit.Cli.Commands;
@@ -32,6 +33,41 @@ public sealed class VerdictTests
         Assert.Equal(
             ["WARNING: web does not answer on host1: nginx (pid 7) has it"], PortWarningPlan.Find(Web(Http), [Running(1)], [Held, Free]));
     }
+
+    [Fact]
+    public void A_port_that_a_firewall_denies_answers_only_on_the_other_nodes()
+    {
+        var (denied, limited) = (Denying(1, new("tcp", 8000, 8090)), Denying(3, new("tcp", 8090, 8090) { HasExceptions = true }));
+        Assert.Equal(["web answers at 10.0.0.2:8090 (not on every node)"], Describe(Web(Http), denied, limited, Free));
+        Assert.Equal(
+            ["web answers only the clients that the node's firewall admits, at 10.0.0.3:8090 (not on every node)"],
+            Describe(Web(Http), denied, limited));
+        Assert.Equal(
+            [
+                "web answers at 10.0.0.1:8090/udp (on every node)",
+                "web is closed by a rule of the node's firewall at 10.0.0.1:8090 (on every node)",
+            ],
+            Describe(Web(Http, Http with { Protocol = "udp" }), denied));
+
+        Assert.Equal(PortReach.Denied, new NodePort(Denying(1, new("tcp", 80, 80) { IsForwarded = true }), Http).Reach);
+        Assert.Equal(PortReach.Open, new NodePort(Denying(1, new("tcp", 80, 80)), Http).Reach);
+
+        var own = Http with { PublishMode = "host" };
+        var task = Running(1, new() { PortStatus = new() { Ports = [own] } });
+        Assert.Equal(
+            ["web is closed by a rule of the node's firewall at 10.0.0.1:8090"], ServiceAddressPlan.Describe(Web(own), [task], [denied]));
+
+        static Node Denying(int number, DeniedPorts ports) => NodeAt(number) with { Description = new() { DeniedPorts = [ports] } };
+
+        static IEnumerable<string> Describe(Service service, params Node[] nodes) =>
+            ServiceAddressPlan.Describe(service, [Running(1)], nodes);
+    }
+
+    [Theory]
+    [InlineData("192.0.2.7", "web answers at 192.0.2.7:8090")]
+    [InlineData("127.0.0.1", "web answers at 127.0.0.1:8090 only on the nodes themselves. From another machine: orch forward 8090:web:80")]
+    public void A_port_without_an_address_answers_at_the_one_that_the_daemon_gives_it(string address, string line) => Assert.Equal(
+        [line], ServiceAddressPlan.Describe(Web(Http), [Running(1)], [Free with { Description = new() { PublishAddress = address } }]));
 
     [Fact]
     public void Ports_in_host_mode_and_services_without_a_published_port_have_addresses_too()
