@@ -104,6 +104,7 @@ internal static class ComposeReader
                 return SpecChecks.WithDeclared(read);
             VolumeChecks.Check(read, problems);
             RouteFileChecks.Check(read, problems);
+            ProtectedPortChecks.Check(read, problems);
             SpecChecks.Check(read, problems);
             if (preview is not null)
                 PreviewChecks.Check(stated, read, inputs.Deployed!.Name, problems);
