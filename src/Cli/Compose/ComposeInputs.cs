@@ -25,6 +25,9 @@ internal sealed record ComposeInputs
     /// <summary>Gets the name of each variable whose value comes from a <c>.env</c> that no flag has named.</summary>
     internal Action<string> UsedFromDotEnv { get; init; } = static _ => { };
 
+    /// <summary>Whether the stack must not get the file at an absolute path. <see cref="ReadFile"/> does not find such a file.</summary>
+    internal Predicate<string> IsWithheld { get; init; } = static _ => false;
+
     /// <summary>Gives a file in spite of its problems, without the values that are wrong.</summary>
     internal bool SkipsChecks { get; init; }
 

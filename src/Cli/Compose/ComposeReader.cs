@@ -107,7 +107,7 @@ internal static class ComposeReader
             ProtectedPortChecks.Check(read, problems);
             SpecChecks.Check(read, problems);
             if (preview is not null)
-                PreviewChecks.Check(stated, read, inputs.Deployed!.Name, problems);
+                PreviewChecks.Check(stated, read, inputs, problems);
             return problems.Any
                 ? null
                 : read with { Source = context.Types.Apply(StandaloneFile.Build(read, context.Absolute)), Usage = problems.Usage };

@@ -7,8 +7,8 @@ using Orchestrator.Shared.Previews;
 namespace Orchestrator.Cli.Previews;
 
 /// <summary>
-/// Decides on the addresses in a preview's variables, commands and <c>extra_hosts</c>. The preview has neither the ports nor the host names
-/// of the file, so an address with one of them leads to production.
+/// Decides on the addresses in a preview's variables, build arguments, commands and <c>extra_hosts</c>. The preview has neither the ports
+/// nor the host names of the file, so an address with one of them leads to production.
 /// </summary>
 /// <param name="file">Production's file.</param>
 internal sealed class PreviewAddressPlan(PreviewNames names, ComposeFile file)
@@ -28,6 +28,8 @@ internal sealed class PreviewAddressPlan(PreviewNames names, ComposeFile file)
             .Concat([service.Name, StackConversion.NameOf(service, names.Stack), service.Container.Hostname])),
         StringComparer.OrdinalIgnoreCase);
 
+    private PreviewPortRules PortRules => field ??= CreatePortRules();
+
     /// <summary>
     /// Records the service's outside addresses, and drops each name for its node whose port no address shows. The image or a mounted file
     /// may use that name with any port.
@@ -37,11 +39,14 @@ internal sealed class PreviewAddressPlan(PreviewNames names, ComposeFile file)
         var variables = service.Environment.Select(variable => $"{variable.Key}={variable.Value}");
         var addresses = StatedAddress.List(service.Container with { Env = [.. variables] }).ToList();
         var extraHosts = PreviewPortRules.ListExtraHosts(service.Container);
-        foreach (var address in addresses.Where(one => one.IsCertain && extraHosts[one.Host].DefaultIfEmpty(one.Host).Any(IsOutside)))
+        foreach (var address in ListOutside(addresses, extraHosts))
             changes.AddOutside($"{address} ({address.Variable ?? $"a command of {service.Name}"})");
+        var build = OfBuild(service);
+        foreach (var address in ListOutside(StatedAddress.List(build), PreviewPortRules.ListExtraHosts(build)))
+            changes.AddOutside($"{address} ({DescribeArgument(address.Variable!)})");
         if (!ports.Exists(dropped => PreviewPortRules.IsReachable(dropped.Port)))
             return service;
-        var stated = addresses.Where(address => address.ListPorts().Count > 0).Select(address => address.Host);
+        var stated = addresses.Concat(StatedAddress.List(build)).Where(one => one.ListPorts().Count > 0).Select(one => one.Host);
         var unstated = extraHosts.Where(name => name.Contains(ContainerSpec.HostGateway) && !IsOfProduction(name.Key))
             .Select(name => name.Key).Except(stated, StringComparer.OrdinalIgnoreCase).ToList();
         unstated.ForEach(name => changes.Drop($"{name} in {service.Name} (it would lead to production's ports)"));
@@ -49,15 +54,32 @@ internal sealed class PreviewAddressPlan(PreviewNames names, ComposeFile file)
         return service with { Container = service.Container with { Hosts = [.. kept] } };
     }
 
-    internal IEnumerable<Problem> Check(StackSpec preview)
+    internal IEnumerable<Problem> Check(StackSpec preview) =>
+        from service in preview.Services
+        from problem in PortRules.Check(service).Concat(CheckHostNames(service.TaskTemplate.ContainerSpec ?? new())).Distinct()
+        select problem with { Where = $"services.{service.Name}.{problem.Where}" };
+
+    /// <summary>The managers do not get the arguments with the service.</summary>
+    internal IEnumerable<Problem> CheckBuild(ComposeService service) =>
+        PortRules.Check(new() { TaskTemplate = new() { ContainerSpec = OfBuild(service) } });
+
+    internal static string DescribeArgument(string name) => $"build argument {name}";
+
+    /// <summary>A container with the build's arguments as its variables. The build may use them, or write them into the image.</summary>
+    private static ContainerSpec OfBuild(ComposeService service) => service.Build is not { } build ? new() : new()
+    {
+        Env = [.. build.Args.Select(argument => $"{argument.Key}={argument.Value}")],
+        Hosts = [.. service.Container.Hosts, .. build.Steps.Hosts.Select(host => host.Split(':', 2)).Select(to => $"{to[1]} {to[0]}")],
+    };
+
+    private PreviewPortRules CreatePortRules()
     {
         HashSet<string?> ofNodes = [.. hosts, .. hosts.Select(names.RenameHost), .. ports.Select(dropped => dropped.Port.HostIp)];
-        var rules = new PreviewPortRules(ports, host => ofNodes.Contains(host) && !ownNames.Contains(host));
-        return
-            from service in preview.Services
-            from problem in rules.Check(service).Concat(CheckHostNames(service.TaskTemplate.ContainerSpec ?? new())).Distinct()
-            select problem with { Where = $"services.{service.Name}.{problem.Where}" };
+        return new(ports, host => ofNodes.Contains(host) && !ownNames.Contains(host));
     }
+
+    private IEnumerable<StatedAddress> ListOutside(IEnumerable<StatedAddress> addresses, ILookup<string, string> extraHosts) =>
+        addresses.Where(one => one.IsCertain && extraHosts[one.Host].DefaultIfEmpty(one.Host).Any(IsOutside));
 
     /// <summary>A variable often has the application's own URL, which no program calls. So the deploy only lists variables.</summary>
     private IEnumerable<Problem> CheckHostNames(ContainerSpec container)

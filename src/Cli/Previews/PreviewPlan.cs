@@ -32,6 +32,7 @@ internal sealed class PreviewPlan(PreviewNames names, TimeSpan lifetime)
         var addresses = new PreviewAddressPlan(names, file);
         var services = new PreviewRoutePlan(names, file, changes).Plan()
             .ConvertAll(service => addresses.Plan(WithOwnMounts(Plan(service), paths), changes));
+        ListBuildArguments(file);
         return file with
         {
             IsProtected = false, Paths = paths, Services = WithOwnImages(services),
@@ -40,6 +41,17 @@ internal sealed class PreviewPlan(PreviewNames names, TimeSpan lifetime)
             Configs = [.. file.Configs.Select(config => Plan(config, "config"))],
             ExpireAfter = lifetime, PreviewChanges = changes.Describe(names.Stack),
         };
+    }
+
+    /// <summary>The routes' plan lists the variables with production's host names, so it gets the arguments as variables.</summary>
+    private void ListBuildArguments(ComposeFile file)
+    {
+        var services = file.Services.Select(service => service with
+        {
+            Environment = (service.Build?.Args.ToList() ?? [])
+                .ToDictionary(one => PreviewAddressPlan.DescribeArgument(one.Key), string? (one) => one.Value, StringComparer.Ordinal),
+        });
+        new PreviewRoutePlan(names, file with { Services = [.. services] }, changes).Plan();
     }
 
     private ComposeService Plan(ComposeService service)
@@ -53,9 +65,16 @@ internal sealed class PreviewPlan(PreviewNames names, TimeSpan lifetime)
             resources = resources with { Reservations = reserved with { NanoCpus = 0, MemoryBytes = 0 } };
         }
 
+        var container = service.Container;
+        foreach (var priority in PreviewPriority.All.Where(priority => priority.IsIn(service.Container)))
+        {
+            changes.Drop(priority.Key);
+            container = priority.Remove(container);
+        }
+
         return service with
         {
-            Ports = [], Resources = resources,
+            Ports = [], Resources = resources, Container = container,
             ServiceLabels = Without(service.ServiceLabels, label => label == ComposeRules.ContainerNameLabel),
             Networks = [.. service.Networks.Select(one => one with { DriverOpts = Without(one.DriverOpts, KeptAddresses.IsFixedOption) })],
         };

@@ -72,6 +72,9 @@ public sealed class PreviewRules(PreviewNames names)
             yield return new("EndpointSpec.Ports", "a preview publishes no port, because production may need it: use \"orch forward\"");
         if (service.TaskTemplate.Resources?.Reservations is { NanoCpus: > 0 } or { MemoryBytes: > 0 })
             yield return new("TaskTemplate.Resources", "a preview reserves no CPU and no memory, because production may need them");
+        var container = service.TaskTemplate.ContainerSpec ?? new();
+        foreach (var priority in PreviewPriority.All.Where(priority => priority.IsIn(container)))
+            yield return new($"{Container}.{priority.Member}", $"this {priority.Key} would put the preview before production");
     }
 
     private IEnumerable<Problem> CheckRoutes(ServiceSpec service)

@@ -40,7 +40,10 @@ internal static class StackFiles
             PreviewDeploy.RequireNew(deployed!);
         lifetime ??= PreviewDeploy.KeepLifetime(variables, deployed!);
         inputs = variables.AddTo(inputs with { Deployed = OverrideFile.Record(deployed!, inputs), ExpireAfter = lifetime });
+        var untracked = new UntrackedEnvFiles(call.Shell, files.EnvFiles);
+        inputs = lifetime is null ? inputs : untracked.Withhold(inputs);
         var result = ComposeReader.Read(inputs);
+        await call.WarnAsync(untracked.Describe(final));
         var known = repeatsWarnings || result.File is null ? null : variables.Stored.Inputs;
         var file = await ReportAsync(call.Shell, result with { Warnings = [.. result.Warnings.Where(IsNew)] });
         call.Variables = file.Usage.ListValues();

@@ -25,6 +25,8 @@ public sealed class PreviewAddressTests
     [InlineData("post_start: [{command: 'migrate 172.17.0.1:6000'}]", "172.17.0.1:6000 leads")]
     [InlineData("extra_hosts: ['database:192.0.2.7'], environment: {A: 'database:6001'}", "port 6001")]
     [InlineData("environment: {A: 'shop.example:6000'}", "port 6000")]
+    [InlineData("build: {args: {A: 'postgres://u:hunter2@shop.example/shop'}}", "web.build.args: shop.example in A leads")]
+    [InlineData($"build: {{{Gateway}, args: {{A: 'host.docker.internal:6000'}}}}", "port 6000")]
     [InlineData("environment: {A: 'pr-17.shop.example:6000'}", "port 6000")]
     [InlineData("command: [curl, -d, '', 'https://u:hunter2@shop.example/cron']", "the URL with shop.example leads to production")]
     [InlineData("extra_hosts: ['shop.example:host-gateway']", "web.extra_hosts: shop.example leads to production")]
@@ -45,6 +47,7 @@ public sealed class PreviewAddressTests
     [InlineData("environment: {VIRTUAL_HOST: shop.example}", "shop.example (VIRTUAL_HOST)")]
     [InlineData("environment: {VIRTUAL_HOST: shop.example, VIRTUAL_PORT: 8000}", "shop.example:8000 (VIRTUAL_HOST)")]
     [InlineData("environment: {APP_URL: 'http://192.0.2.7:6001'}", "192.0.2.7:6001 (APP_URL)")]
+    [InlineData("build: {args: {A: 'https://api.example.com', B: 'http://web:8000'}}", "api.example.com (build argument A)")]
     [InlineData("environment: {SMTP: 'mail.example.com:587'}", "mail.example.com:587 (SMTP)")]
     [InlineData($"{Gateway}, environment: {{A: 'mysql://host.docker.internal/shop'}}", "host.docker.internal (A)")]
     [InlineData("command: [mongo, -h, db.example.com, -p, '1234']", "db.example.com (a command of web)")]
@@ -68,6 +71,11 @@ public sealed class PreviewAddressTests
         Assert.Contains(file.PreviewChanges, line => line.Contains("no host.docker.internal in web", StringComparison.Ordinal));
         Assert.Single(Read($"services: {{web: {{image: web, {Gateway}}}}}").Services[0].Container.Hosts);
     }
+
+    [Fact]
+    public void A_build_argument_with_productions_host_name_is_listed() => Assert.Contains(
+        Read(FileWith("build: {args: {DOMAIN: shop.example, OWN: pr-17.shop.example, VERSION: '1.2'}}")).PreviewChanges,
+        line => line.EndsWith("host name in the value of build argument DOMAIN", StringComparison.Ordinal));
 
     [Fact]
     public void A_bind_mount_does_not_pass_as_a_tmpfs()

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text;
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Shared.Model;
@@ -91,6 +92,42 @@ public sealed class PreviewDeployTests : IAsyncLifetime
     }
 
     [Theory]
+    [InlineData("", false, "--expire", "7d")]
+    [InlineData("git init -q", false, "--expire", "7d")]
+    [InlineData("git init -q && git add .env", true, "--expire", "7d")]
+    [InlineData("git init -q", true, "--expire", "7d", "--env-file", ".env")]
+    [InlineData("echo >other.env", false, "--expire", "7d", "--env-file", "other.env")]
+    [InlineData("", true)]
+    public async Task A_preview_gets_a_dot_env_only_if_Git_tracks_it_or_a_flag_names_it(string setup, bool isRead, params string[] flags)
+    {
+        await WriteDotEnvAsync("environment: {A: '${LOGIN:-none}'}, env_file: [{path: .env, required: false}]");
+        using var git = Process.Start("env", ["-C", folder.Path, "GIT_CONFIG_GLOBAL=/dev/null", "sh", "-ec", setup]);
+        await git.WaitForExitAsync(TestContext.Current.CancellationToken);
+        var ran = await DeployAsync([.. flags, "pr-17"]);
+        Assert.Equal(isRead ? ["A=production", "LOGIN=production"] : ["A=none"], sent!.Services[0].TaskTemplate.ContainerSpec!.Env);
+        Assert.Equal(!isRead, ran.Error.Contains("--env-file .env", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_later_deploy_without_the_flag_passes_the_previews_stored_values_in_place_of_the_file()
+    {
+        await WriteDotEnvAsync("env_file: .env");
+        stored = new() { ExpireAfter = TimeSpan.FromHours(3), ExpiresAt = DateTimeOffset.UnixEpoch, Env = ["OWN=1"] };
+        deployed = new() { Services = [new() { Name = "pr-17_db" }] };
+        await DeployAsync("pr-17");
+        Assert.Equal(["OWN=1"], sent!.Services[0].TaskTemplate.ContainerSpec!.Env);
+    }
+
+    [Theory]
+    [InlineData("env_file: .env", "orch stack env set")]
+    [InlineData("volumes: ['./.env:/app/.env:ro']", "cannot mount ./.env")]
+    public async Task A_preview_that_needs_an_untracked_dot_env_is_refused(string keys, string reason)
+    {
+        await WriteDotEnvAsync(keys);
+        await AssertRefusedAsync(reason, "--expire", "7d", "pr-17");
+    }
+
+    [Theory]
     [InlineData("needs the preview's own name", "--expire", "7d")]
     [InlineData("cannot name a preview", "--expire", "7d", "PR_17")]
     [InlineData("--expire: '0' is not a duration from 1s", "--expire", "0", "pr-17")]
@@ -99,6 +136,12 @@ public sealed class PreviewDeployTests : IAsyncLifetime
     public Task Wrong_arguments_are_refused(string reason, params string[] arguments) => AssertRefusedAsync(reason, arguments);
 
     private static async Task ReplyAsync<T>(HttpContext http, T value) => await http.Response.Body.WriteAsync(ModelJson.Write(value));
+
+    private async Task WriteDotEnvAsync(string keys)
+    {
+        await File.WriteAllTextAsync(folder["compose.yml"], $"services: {{web: {{image: web, {keys}}}}}");
+        await File.WriteAllTextAsync(folder[".env"], "LOGIN=production");
+    }
 
     private async Task AssertRefusedAsync(string reason, params string[] arguments)
     {

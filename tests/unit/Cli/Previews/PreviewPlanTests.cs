@@ -224,6 +224,32 @@ public sealed class PreviewPlanTests
         Assert.Equal(ModelJson.Digest(spec.Services[0]), ModelJson.Digest(StackConversion.Convert(again, "pr-17", false).Services[0]));
     }
 
+    [Fact]
+    public void A_preview_loses_every_priority_above_the_default_and_keeps_its_limits()
+    {
+        var services = Read("""
+            services:
+              greedy:
+                image: web
+                cpu_shares: 8192
+                cpu_rt_runtime: 400ms
+                oom_score_adj: -500
+                oom_kill_disable: true
+                ulimits: {rtprio: 99}
+                blkio_config: {weight: 900}
+              modest:
+                image: web
+                cpu_shares: 256
+                oom_score_adj: 500
+                ulimits: {nofile: 99}
+                blkio_config: {weight: 900, device_read_bps: [{path: /dev/sda, rate: 1mb}]}
+            """).Services;
+        var (greedy, modest) = (services[0].Container, services[1].Container);
+        Assert.Equal((null, 0, 0), (greedy.Orch, greedy.OomScoreAdj, greedy.Ulimits.Count));
+        Assert.Equal((256, 500, 1), (modest.Orch!.CpuShares, modest.OomScoreAdj, modest.Ulimits.Count));
+        Assert.Equal((0, 1), (modest.Orch.BlockIo!.Weight, modest.Orch.BlockIo.ReadBps.Count));
+    }
+
     internal static ComposeInputs Inputs(string text) => new()
     {
         Files = [new("compose.yml", Encoding.UTF8.GetBytes(text), null)], Folder = "/app",

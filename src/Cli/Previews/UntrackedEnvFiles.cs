@@ -1,0 +1,46 @@
+using Orchestrator.Cli.Commands;
+using Orchestrator.Cli.Commands.ProjectFiles;
+using Orchestrator.Cli.Compose;
+
+namespace Orchestrator.Cli.Previews;
+
+/// <summary>
+/// Keeps each <c>.env</c> that Git does not track from a preview. It has the values of this machine or of production, such as the login of
+/// a database outside the cluster. Outside a repository, or if Git cannot be asked, no file is known to be tracked.
+/// </summary>
+/// <param name="named">The files of <c>--env-file</c>, which are read in any case.</param>
+internal sealed class UntrackedEnvFiles(Shell shell, IReadOnlyList<string> named)
+{
+    private const string Name = ".env";
+
+    /// <summary>Whether the file is withheld, by the absolute paths that were asked for.</summary>
+    private readonly SortedDictionary<string, bool> known = new(StringComparer.Ordinal);
+
+    /// <summary>The same inputs, in which such files are missing.</summary>
+    internal ComposeInputs Withhold(ComposeInputs inputs) => inputs with
+    {
+        ReadFile = path => IsWithheld(path) ? null : inputs.ReadFile(path),
+        EnvFiles = inputs.EnvFiles?.Where(file => !IsWithheld(Path.GetFullPath(file.Name, shell.Folder))).ToList(),
+        IsWithheld = IsWithheld,
+    };
+
+    /// <summary>Call it after the files were read.</summary>
+    internal IEnumerable<string> Describe(string stack) =>
+        from file in known
+        where file.Value
+        let shown = Path.GetRelativePath(shell.Folder, file.Key)
+        select $"Preview {stack} does not get {shown}, which Git does not track, because it may have production's values. "
+            + $"To pass it: --env-file {shown}";
+
+    private bool IsWithheld(string path)
+    {
+        if (Path.GetFileName(path) != Name || !File.Exists(path))
+            return false;
+        var full = Path.GetFullPath(path);
+        return known.TryGetValue(full, out var isWithheld) ? isWithheld : known[full] = !IsNamed(full) && !IsTracked(full);
+    }
+
+    private bool IsNamed(string path) => named.Any(one => Path.GetFullPath(one, shell.Folder) == path);
+
+    private bool IsTracked(string path) => new ProjectFolder(shell, shell.Folder).ReadGit(path, Name).IsTracked(Name);
+}
