@@ -238,7 +238,7 @@ public readonly partial struct NftExpressions
         }
     }
 
-    private void IptablesMatch(string name, ReadOnlySpan<byte> info, uint revision = 0)
+    internal void IptablesMatch(string name, ReadOnlySpan<byte> info, uint revision = 0)
     {
         using (Expression("match"))
         {
@@ -248,7 +248,7 @@ public readonly partial struct NftExpressions
         }
     }
 
-    private void LoadSourceAddress() => Payload(NetworkHeader, IsIpv6 ? 8u : 12u, AddressLength, Register);
+    internal void LoadSourceAddress() => Payload(NetworkHeader, IsIpv6 ? 8u : 12u, AddressLength, Register);
 
     private void LoadDestinationAddress() => Payload(NetworkHeader, IsIpv6 ? 24u : 16u, AddressLength, Register);
 

@@ -77,7 +77,7 @@ public readonly partial struct NftExpressions
     /// <summary>The connection's original destination address is in the set.</summary>
     public void OriginalAddressIn(string set)
     {
-        Original(IsIpv6 ? 22u : 20u, Register);
+        LoadOriginalAddress();
         Lookup(set);
     }
 
@@ -156,8 +156,10 @@ public readonly partial struct NftExpressions
         }
     }
 
+    internal void LoadOriginalAddress() => Original(IsIpv6 ? 22u : 20u, Register);
+
     /// <summary>Loads a value of the connection as its client sees it.</summary>
-    private void Original(uint key, uint register)
+    internal void Original(uint key, uint register)
     {
         using (Expression("ct"))
         {

@@ -26,6 +26,8 @@ public readonly partial struct NftExpressions(NetlinkBatch batch, AddressFamily 
     public const byte Esp = 50;
     public const byte Icmp6 = 58;
 
+    internal NetlinkBatch Batch => batch;
+
     public void InputName(uint op, string name) => Name(6, op, name);
 
     public void OutputName(uint op, string name) => Name(7, op, name);
@@ -292,7 +294,7 @@ public readonly partial struct NftExpressions(NetlinkBatch batch, AddressFamily 
         }
     }
 
-    private void Bitwise(ReadOnlySpan<byte> mask)
+    internal void Bitwise(ReadOnlySpan<byte> mask)
     {
         using (Expression("bitwise"))
         {
@@ -324,7 +326,7 @@ public readonly partial struct NftExpressions(NetlinkBatch batch, AddressFamily 
         Compare(op, System.Text.Encoding.ASCII.GetBytes(prefix));
     }
 
-    private void Meta(uint key, uint register)
+    internal void Meta(uint key, uint register)
     {
         using (Expression("meta"))
         {
@@ -333,7 +335,7 @@ public readonly partial struct NftExpressions(NetlinkBatch batch, AddressFamily 
         }
     }
 
-    private void Conntrack(uint key)
+    internal void Conntrack(uint key)
     {
         using (Expression("ct"))
         {
@@ -342,7 +344,7 @@ public readonly partial struct NftExpressions(NetlinkBatch batch, AddressFamily 
         }
     }
 
-    private void Payload(uint header, uint offset, uint length, uint register)
+    internal void Payload(uint header, uint offset, uint length, uint register)
     {
         using (Expression("payload"))
         {
@@ -353,7 +355,7 @@ public readonly partial struct NftExpressions(NetlinkBatch batch, AddressFamily 
         }
     }
 
-    private void Compare(uint op, ReadOnlySpan<byte> value)
+    internal void Compare(uint op, ReadOnlySpan<byte> value)
     {
         using (Expression("cmp"))
         {
@@ -364,14 +366,14 @@ public readonly partial struct NftExpressions(NetlinkBatch batch, AddressFamily 
         }
     }
 
-    private ExpressionScope Expression(string name)
+    internal ExpressionScope Expression(string name)
     {
         var element = batch.Open(1, flagged: true);
         batch.Attribute(1, name);
         return new ExpressionScope(batch.Open(2, flagged: true), element);
     }
 
-    private readonly struct ExpressionScope(NetlinkBatch.NestedScope data, NetlinkBatch.NestedScope element) : IDisposable
+    internal readonly struct ExpressionScope(NetlinkBatch.NestedScope data, NetlinkBatch.NestedScope element) : IDisposable
     {
         public void Dispose()
         {

@@ -73,7 +73,7 @@ public sealed class DailyWorkTests : IAsyncLifetime
     [InlineData("secrets: {backup_password: {environment: B}}", "secret shop_backup_password opens the backups of a volume")]
     [InlineData("services: {web: {secrets: [backup_password]}}", "--grant-add secret:shop_backup_password")]
     [InlineData("services: {web: {x-orch: {routes: !override [shop.example]}}}", "also to remove it, secret vault")]
-    [InlineData("services: {web: {ports: !override ['25:2525']}}", "--grant-add port:25")]
+    [InlineData("services: {web: {ports: !override ['25:587']}}", "--grant-add port:25")]
     [InlineData("services: {agent: {image: 'shop_web:1'}}", "bind-ro:/var/log\". Such a grant can be as good as root")]
     [InlineData("services: {agent: {volumes: !reset []}}", "also to remove it, the host's path /var/log")]
     [InlineData("services: {web: {volumes: ['/srv/{{.Node.ID}}:/n']}}", "needs an admin: no grant can name it")]

@@ -17,6 +17,9 @@ internal static class ProtectedPortChecks
     /// <summary>Of several ports on which a program listens, a route without a port takes the first of these.</summary>
     private static readonly int[] DefaultPorts = [80, 8080];
 
+    /// <summary>FTP, SSH, DNS and mail, which a program often serves beside its web pages.</summary>
+    private static readonly int[] OtherProtocols = [21, 22, 25, 53, 110, 143, 465, 587, 993, 995];
+
     internal static void Check(ComposeFile file, ProblemList problems)
     {
         var middlewares = file.Services.Select(ToSpec).SelectMany(TraefikLabels.MiddlewaresOf)
@@ -45,8 +48,8 @@ internal static class ProtectedPortChecks
     private static bool MayLeadTo(HttpRoute route, PortConfig port, ComposeService service)
     {
         var targets = service.Ports.Where(one => one.Protocol == "tcp").Select(one => one.TargetPort).ToList();
-        var routed = route.Port ?? DefaultPorts.FirstOrDefault(targets.Contains, port.TargetPort);
-        return port.Protocol == "tcp" && port.TargetPort == routed;
+        var guessed = DefaultPorts.Where(targets.Contains).DefaultIfEmpty(port.TargetPort).Take(1).Except(OtherProtocols);
+        return port.Protocol == "tcp" && (route.Port is { } routed ? port.TargetPort == routed : guessed.Contains(port.TargetPort));
     }
 
     /// <summary>The ports whose entries do not say who is meant to connect.</summary>

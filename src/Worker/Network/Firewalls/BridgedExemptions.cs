@@ -42,7 +42,7 @@ internal sealed class BridgedExemptions(NetlinkSocket netfilter, Firewall firewa
         var frame = Frame with { Family = chain.Family };
         return
             from protocol in DenialChain.Protocols
-            from ports in new DeniedPortPlan([chain], frame).List(protocol)
+            from ports in new DeniedPortFinder([chain], frame).List(protocol)
             select frame with { Protocol = protocol, Port = ports.First };
     }
 

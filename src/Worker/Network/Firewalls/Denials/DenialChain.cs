@@ -24,8 +24,8 @@ internal sealed record DenialChain(NftChainInfo Base, AddressFamily Family, Immu
     [
         .. from family in IpFamilies.Both
            from chain in firewall.BaseChains(hook, family)
-           let rules = Protocols.Select(protocol => new DenialPlan(firewall, packet with { Protocol = protocol, Family = family }))
-               .Select(plan => plan.Build(chain)).Where(rule => rule.Denies).ToImmutableArray()
+           let rules = Protocols.Select(protocol => new ChainReducer(firewall, packet with { Protocol = protocol, Family = family }))
+               .Select(reducer => reducer.Build(chain)).Where(rule => rule.Denies).ToImmutableArray()
            where !rules.IsEmpty
            select new DenialChain(chain, family, rules),
     ];

@@ -38,8 +38,8 @@ internal sealed class DenialMonitor(NamespaceThread thread, DenialTable table, L
 
     private List<DeniedPorts> ListPorts(IReadOnlyList<DenialChain> input, IReadOnlyList<DenialChain> forwarded, FirstPacket stranger) =>
     [
-        .. new DeniedPortPlan(input, stranger).List(),
-        .. new DeniedPortPlan(forwarded, stranger with { Output = names.Bridge(""), Destination = null }).List(),
+        .. new DeniedPortFinder(input, stranger).List(),
+        .. new DeniedPortFinder(forwarded, stranger with { Output = names.Bridge(""), Destination = null }).List(),
     ];
 
     private static FirstPacket Stranger(HostLinks host, IPAddress? address)

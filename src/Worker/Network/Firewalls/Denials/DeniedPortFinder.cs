@@ -7,7 +7,7 @@ namespace Orchestrator.Worker.Network.Firewalls.Denials;
 
 /// <summary>Finds the ports that a firewall denies to a client that none of its rules names.</summary>
 /// <param name="stranger">That client's packet, without a source. Its protocol and port are replaced.</param>
-internal sealed class DeniedPortPlan(IReadOnlyList<DenialChain> chains, FirstPacket stranger)
+internal sealed class DeniedPortFinder(IReadOnlyList<DenialChain> chains, FirstPacket stranger)
 {
     /// <summary>The result is a part of the node's record.</summary>
     private const int MaxRanges = 64;

@@ -8,7 +8,7 @@ namespace Orchestrator.Worker.Network.Firewalls.Denials;
 /// condition that cannot be repeated is left out. So it denies nothing, and makes no exception from a later denial.
 /// </summary>
 /// <param name="packet">Decides all other conditions.</param>
-internal sealed class ConditionPlan(Firewall firewall, FirstPacket packet)
+internal sealed class ConditionReducer(Firewall firewall, FirstPacket packet)
 {
     /// <summary>Each combination of ranges becomes a rule.</summary>
     private const int MaxCombinations = 1024;

@@ -8,9 +8,9 @@ namespace Orchestrator.Worker.Network.Firewalls.Denials;
 /// that are the firewall's default are left out, in whichever form it has them.
 /// </summary>
 /// <param name="packet">Has the properties that all connections of the result share, such as their protocol.</param>
-internal sealed class DenialPlan(Firewall firewall, FirstPacket packet)
+internal sealed class ChainReducer(Firewall firewall, FirstPacket packet)
 {
-    private readonly ConditionPlan conditions = new(firewall, packet);
+    private readonly ConditionReducer conditions = new(firewall, packet);
 
     /// <summary>A jump for the packet's protocol.</summary>
     internal DenialRule Build(NftChainInfo chain) =>
