@@ -49,7 +49,7 @@ public sealed class DailyWorkTests : IAsyncLifetime
     [InlineData("services: {web: {image: 'shop_web:2'}}")]
     [InlineData("services: {web: {environment: {VERSION: '2'}}}")]
     [InlineData("services: {web: {deploy: {resources: {limits: {memory: 1G}}}}}")]
-    [InlineData("services: {web: {ports: ['8080:80']}}")]
+    [InlineData("services: {web: {ports: ['0.0.0.0:8080:80']}}")]
     [InlineData("services: {web: {x-orch: {routes: [www.shop.example]}}}")]
     [InlineData("services: {db: {command: [postgres, -c, work_mem=8MB]}}")]
     [InlineData("services: {worker: {image: 'shop_web:1', volumes: ['uploads:/uploads']}}")]

@@ -88,7 +88,7 @@ public sealed class ExemptionTests
         world.Run("nft add rule inet host pass tcp dport 80 drop; nft add rule inet host pass log");
         await world.CheckAsync();
         Assert.Equal(
-            ["tcp", "iifname", "oifname", "log"],
-            world.Run("nft list chain inet host pass").Split('\n').Skip(3).Take(4).Select(rule => rule.Trim().Split(' ')[0]));
+            ["iifname", "tcp", "iifname", "oifname", "log"], // the first spares the frames that stay on a bridge
+            world.Run("nft list chain inet host pass").Split('\n').Skip(3).Take(5).Select(rule => rule.Trim().Split(' ')[0]));
     }
 }
