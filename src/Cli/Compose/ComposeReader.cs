@@ -104,9 +104,10 @@ internal static class ComposeReader
                 return SpecChecks.WithDeclared(read);
             VolumeChecks.Check(read, problems);
             RouteFileChecks.Check(read, problems);
+            ProtectedPortChecks.Check(read, problems);
             SpecChecks.Check(read, problems);
             if (preview is not null)
-                PreviewChecks.Check(stated, read, inputs.Deployed!.Name, problems);
+                PreviewChecks.Check(stated, read, inputs, problems);
             return problems.Any
                 ? null
                 : read with { Source = context.Types.Apply(StandaloneFile.Build(read, context.Absolute)), Usage = problems.Usage };

@@ -238,17 +238,17 @@ public readonly partial struct NftExpressions
         }
     }
 
-    private void IptablesMatch(string name, ReadOnlySpan<byte> info)
+    internal void IptablesMatch(string name, ReadOnlySpan<byte> info, uint revision = 0)
     {
         using (Expression("match"))
         {
             batch.Attribute(1, name);
-            batch.AttributeBig32(2, 0);
+            batch.AttributeBig32(2, revision);
             batch.Attribute(3, info);
         }
     }
 
-    private void LoadSourceAddress() => Payload(NetworkHeader, IsIpv6 ? 8u : 12u, AddressLength, Register);
+    internal void LoadSourceAddress() => Payload(NetworkHeader, IsIpv6 ? 8u : 12u, AddressLength, Register);
 
     private void LoadDestinationAddress() => Payload(NetworkHeader, IsIpv6 ? 24u : 16u, AddressLength, Register);
 
