@@ -54,6 +54,9 @@ internal sealed record ProxyOptions(string Directory)
     /// <summary>The wait for a task's 100 Continue. Some servers never send it (RFC 9110, section 10.1.1).</summary>
     internal TimeSpan ContinueTimeout { get; init; } = TimeSpan.FromSeconds(1);
 
+    /// <summary>The time that the client of a TCP route may be silent after its task has ended the other direction.</summary>
+    internal TimeSpan HalfCloseTimeout { get; init; } = TimeSpan.FromSeconds(30);
+
     /// <summary>The folder of the access log's files.</summary>
     internal string LogDirectory { get => field ?? Path.Combine(Directory, "log", "proxy"); init; }
 

@@ -27,7 +27,7 @@ internal sealed record ProxyParts(ServedTable Table, ConnectionTable Connections
 /// <summary>One proxy put together, from its start until its last request has ended.</summary>
 internal sealed class ProxyServer : IAsyncDisposable
 {
-    /// <summary>The time for open requests and WebSockets after a handover.</summary>
+    /// <summary>The time for open requests, WebSockets and connections of TCP routes after a handover.</summary>
     internal static readonly TimeSpan HandoverGrace = TimeSpan.FromMinutes(60);
 
     /// <summary>The same when no proxy follows.</summary>
@@ -57,9 +57,7 @@ internal sealed class ProxyServer : IAsyncDisposable
             Overload = new(connections, options.IsShortOfMemory), LogFile = new(options.LogDirectory, options, clock),
         };
         var files = new TableFiles(options.Directory);
-        frontend = new(
-            new(parts.Table, parts.Connections, parts.AccessLog, options.HandshakeTimeout, time),
-            new KestrelRefusals(logs, parts.AccessLog, time));
+        frontend = new(new(parts, options), new KestrelRefusals(logs, parts.AccessLog, time));
         controller = new(parts, new(options.Listen, frontend.Serve, time, log), files, log);
         control = new(controller, parts.AccessLog, time, log);
         monitoring = parts.Overload.RunAsync(parts.Clock, disposing.Token);

@@ -19,6 +19,12 @@ public sealed record ProxyStatus
     /// <summary>Null: the proxy does not listen for HTTPS.</summary>
     public int? HttpsPort { get; init; }
 
+    /// <summary>The other ports on which the proxy listens, for TCP routes.</summary>
+    public IReadOnlyList<int> TcpPorts { get; init => field = value ?? []; } = [];
+
+    /// <summary>The ports of TCP routes on which it does not listen.</summary>
+    public IReadOnlyList<int> ClosedTcpPorts { get; init => field = value ?? []; } = [];
+
     public int Routes { get; init; }
 
     public int Connections { get; init; }

@@ -29,11 +29,17 @@ internal sealed class ServedTable(ProxyOptions options)
     internal ProxySettings Settings => settings;
 
     /// <summary>None before the first change: the default ports may belong to another program.</summary>
-    internal int[] Ports => State.Config is null ? [] : [settings.HttpPort, settings.HttpsPort];
+    internal int[] Ports => State.Config is null ? [] : [settings.HttpPort, settings.HttpsPort, .. TcpPorts];
+
+    /// <summary>The ports that only TCP routes use.</summary>
+    internal IEnumerable<int> TcpPorts => Routes.Tcp.Published.Where(IsTcpPort);
+
+    internal bool IsTcpPort(int port) => port != settings.HttpPort && port != settings.HttpsPort && Routes.Tcp.Published.Contains(port);
 
     /// <summary>Backends and certificates come first, so a new route never lacks them.</summary>
+    /// <returns>Whether a TCP route was replaced or removed.</returns>
     /// <exception cref="InvalidDataException">A backend is invalid. Nothing has changed.</exception>
-    internal void Apply(ProxyChanges sent)
+    internal bool Apply(ProxyChanges sent)
     {
         if (sent.Backends.SelectMany(service => service.Backends)
             .FirstOrDefault(backend => !AddressText.TryRead(backend.Address, out _) || backend.Port is < 1 or > 65535) is { } invalid)
@@ -45,7 +51,7 @@ internal sealed class ServedTable(ProxyOptions options)
             Backends.Apply(backends);
         foreach (var certificate in changes.Certificates)
             Certificates.Apply(certificate);
-        Routes.Apply(changes.Routes, Backends.GetBalancer);
+        var hasChangedTcp = Routes.Apply(changes.Routes, Backends.GetBalancer);
         foreach (var service in changes.Routes.Select(routes => routes.ServiceId).Concat(changes.Backends.Select(b => b.ServiceId)))
         {
             if (!Routes.Has(service))
@@ -53,6 +59,7 @@ internal sealed class ServedTable(ProxyOptions options)
         }
 
         Readiness.Apply(sent);
+        return hasChangedTcp;
     }
 
     /// <summary>
@@ -69,7 +76,8 @@ internal sealed class ServedTable(ProxyOptions options)
         from route in Routes.All.Where(route => route.Counters.HasRequests).DistinctBy(route => route.Counters)
         select route.Counters.Read() with
         {
-            ServiceId = route.Balancer.ServiceId, ServiceName = route.Balancer.ServiceName, Host = route.Spec.Host, Path = route.Spec.Path,
+            ServiceId = route.Balancer.ServiceId, ServiceName = route.Balancer.ServiceName, Host = route.Spec.Host,
+            Path = route.Spec.PathOrPort(),
         };
 
     internal IEnumerable<string> FindProblems(MonotonicClock clock) =>

@@ -200,7 +200,8 @@ internal sealed class ProxySupervisor(ProxyLauncher launcher, ProxyPortAccess po
             await Client.ApplyAsync(due, stop);
         hasTable |= table is not null;
         done?.TrySetResult();
-        if (changes is { Config: null } && table is null && loop.Time.GetElapsedTime(lastStatus) < ShortStatusInterval)
+        var keepsPorts = changes is { Config: null } && !changes.Routes.Any(service => service.HasTcpRoutes());
+        if (keepsPorts && table is null && loop.Time.GetElapsedTime(lastStatus) < ShortStatusInterval)
             return;
         Report(await Client.StatusAsync(stop) ?? throw new ProxyNotRunningException(launcher.Folder));
     }

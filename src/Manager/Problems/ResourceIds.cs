@@ -60,7 +60,7 @@ internal sealed class ResourceIds(ClusterState state)
         Resources.Firewall when IsAboutPeer(problem) => ListConditions(ConditionTypes.FirewallBlocks)
             .Select(blocked => blocked.Subject).Where(traffic => traffic.Contains("udp", StringComparison.Ordinal)),
         Resources.Port when problem.Argument("routes") is not null => ListConditions(ConditionTypes.ProxyFailing)
-            .Select(failing => failing.Subject).Where(port => port.EndsWith("/tcp", StringComparison.Ordinal)),
+            .Select(failing => failing.Subject).Where(port => port.Contains('/', StringComparison.Ordinal)),
         Resources.Port when FindService(problem) is { } service => ListConditions(ConditionTypes.PortConflict)
             .Where(conflict => service.Endpoint.Ports.Any(conflict.IsConflictAt)).Select(conflict => conflict.Subject),
         _ => One(FindBroken(problem, resource)),

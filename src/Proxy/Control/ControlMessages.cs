@@ -37,6 +37,9 @@ internal enum ControlCall
     /// Ends the connections to an address of this host after their next response. A second call also ends those that have stayed idle.
     /// </summary>
     CloseConnections = 11,
+
+    /// <summary>A successor asks for the listening sockets that did not fit into the last reply.</summary>
+    MoreSockets = 12,
 }
 
 internal sealed record ControlRequest(ControlCall Call)
@@ -55,6 +58,9 @@ internal sealed record ControlReply
 
     /// <summary>The configured ports on which the proxy does not listen.</summary>
     public IReadOnlyList<int> MissingPorts { get; init => field = value ?? []; } = [];
+
+    /// <summary>In a handover: the successor has to ask for <see cref="ControlCall.MoreSockets"/>.</summary>
+    public bool HasMoreSockets { get; init; }
 
     public ProxyStatus? Status { get; init; }
     public int InFlight { get; init; }

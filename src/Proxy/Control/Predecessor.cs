@@ -77,7 +77,10 @@ internal sealed class Predecessor(ControlConnection connection, TimeProvider tim
         try
         {
             await connection.SendAsync(new ControlRequest(ControlCall.Handover), stop);
-            return await connection.ReceiveAsync<ControlReply>(stop);
+            var offer = await connection.ReceiveAsync<ControlReply>(stop);
+            for (var last = offer; last is { HasMoreSockets: true };)
+                last = await connection.CallAsync(new(ControlCall.MoreSockets), [], stop);
+            return offer;
         }
         catch (IOException)
         {

@@ -2,9 +2,11 @@ using System.Net;
 using System.Net.Sockets;
 using System.Threading.Channels;
 using Microsoft.Extensions.Logging;
+using Microsoft.Win32.SafeHandles;
 using Orchestrator.Linux;
 using Orchestrator.Proxy.Listening;
 using Orchestrator.Proxy.Storage;
+using Orchestrator.Proxy.Tcp;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
@@ -124,8 +126,7 @@ internal sealed class ProxyController(ProxyParts parts, PortListeners ports, Tab
                 return false;
             var position = 0L;
             var offer = new ControlReply { Table = parts.Table.State.Snapshot(), Entries = parts.AccessLog.Read(new(), ref position) };
-            await successor.SendAsync(offer, [control!.Handle, .. ports.Handles], timeout.Token);
-            if (await successor.ReceiveAsync<ControlRequest>(timeout.Token) is not { Call: ControlCall.Commit })
+            if (await OfferAsync(successor, offer, timeout.Token) is not { Call: ControlCall.Commit })
                 throw new IOException("it has ended");
             await RetireAsync(RetireReason.HandedOver);
             await successor.SendAsync(new ControlReply(), stop);
@@ -153,6 +154,20 @@ internal sealed class ProxyController(ProxyParts parts, PortListeners ports, Tab
         erased.Dispose();
     }
 
+    /// <summary>Sends the sockets in as many replies as they need, and returns the successor's next call.</summary>
+    private async Task<ControlRequest?> OfferAsync(ControlConnection successor, ControlReply offer, CancellationToken stop)
+    {
+        var batches = new Queue<SafeFileHandle[]>(ports.Handles.Prepend(control!.Handle).Chunk(DescriptorSocket.MaxFiles));
+        for (var reply = offer; ; reply = new())
+        {
+            var sockets = batches.Dequeue();
+            await successor.SendAsync(reply with { HasMoreSockets = batches.Count > 0 }, sockets, stop);
+            var next = await successor.ReceiveAsync<ControlRequest>(stop);
+            if (batches.Count == 0 || next is not { Call: ControlCall.MoreSockets })
+                return next;
+        }
+    }
+
     private void LoadTable()
     {
         try
@@ -172,7 +187,8 @@ internal sealed class ProxyController(ProxyParts parts, PortListeners ports, Tab
 
     private async Task<ControlReply> ApplyAsync(ControlRequest request, ProxyChanges changes)
     {
-        parts.Table.Apply(changes);
+        if (parts.Table.Apply(changes))
+            TcpAdmission.CloseRevoked(parts.Connections, parts.Table);
         parts.FollowLogSetting();
         await PassOnAsync(request);
 
@@ -201,6 +217,7 @@ internal sealed class ProxyController(ProxyParts parts, PortListeners ports, Tab
             Version = Release.Version, Pid = Environment.ProcessId, StartedAt = startedAt,
             HttpPort = ports.Has(table.Settings.HttpPort) ? table.Settings.HttpPort : null,
             HttpsPort = ports.Has(table.Settings.HttpsPort) ? table.Settings.HttpsPort : null,
+            TcpPorts = [.. table.TcpPorts.Where(ports.Has)], ClosedTcpPorts = [.. table.TcpPorts.Where(port => !ports.Has(port))],
             Routes = table.Routes.All.Count(), Connections = parts.Connections.Count,
             Problems = [.. problems.Take(MaxProblems).Select(ControlCharacters.Escape)],
             Traffic = [.. table.ReadTraffic()], Canaries = [.. table.Backends.Canaries],

@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Proxy.Upstream;
+using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Proxy.Forwarding;
 
@@ -30,6 +31,8 @@ internal sealed record ForwardFailure(FailureKind Kind, int Status, string Reaso
     internal static ForwardFailure ClientLeft { get; } =
         new(FailureKind.Client, StatusCodes.Status499ClientClosedRequest, "the client has closed the request");
 
+    internal static ForwardFailure Overloaded { get; } = new(FailureKind.Broken, 503, "the service has too many requests in flight");
+
     /// <summary>The client may have caused it, so it does not count against the task.</summary>
     internal bool IsExcused { get; init; }
 
@@ -38,6 +41,13 @@ internal sealed record ForwardFailure(FailureKind Kind, int Status, string Reaso
 
     /// <summary>It counts among the errors of the route, whatever status the client has got.</summary>
     internal bool IsRouteError => HasWaitedInVain || this is { Kind: not FailureKind.Client, IsExcused: false };
+
+    /// <summary>The wait for a task has ended without an attempt.</summary>
+    internal static ForwardFailure OfOutage(BackendBalancer balancer, HttpRoute route) =>
+        balancer.Backends.Length == 0 ? new(FailureKind.Unreachable, 503, "the service has no running task")
+        : route.Port is null && Array.TrueForAll(balancer.Backends, backend => backend.Port is null)
+            ? new(FailureKind.Unreachable, 503, "the port of the service's tasks is not known: name it in the route")
+        : new(FailureKind.Unreachable, 502, "no task of the service accepts connections");
 
     /// <summary>A failure of the task before the head of its response.</summary>
     internal static ForwardFailure BeforeResponse(Exception cause) => cause switch

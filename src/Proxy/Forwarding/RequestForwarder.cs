@@ -17,7 +17,7 @@ internal sealed class RequestForwarder(ProxyOptions options, MonotonicClock cloc
     {
         var (http, balancer, failed) = (exchange.Http, call.Balancer, exchange.FailedTargets);
         if (!balancer.TryEnter(options.MaxServiceRequests))
-            return new(FailureKind.Broken, 503, "the service has too many requests in flight");
+            return ForwardFailure.Overloaded;
         try
         {
             var (began, wasRepeated, silence) = (clock.Now, false, ChooseSilence(call.Request));
@@ -32,7 +32,7 @@ internal sealed class RequestForwarder(ProxyOptions options, MonotonicClock cloc
                     var mustWait = failed.Count == 0 || failure?.Kind == FailureKind.Unreachable;
                     failed.Clear();
                     if (mustWait && (now - began >= maxWait || !await balancer.WaitAsync(now, clock.Time)))
-                        return failure ?? DescribeOutage(call);
+                        return failure ?? ForwardFailure.OfOutage(balancer, call.Request.Route);
                     continue;
                 }
 
@@ -110,10 +110,4 @@ internal sealed class RequestForwarder(ProxyOptions options, MonotonicClock cloc
         && (request.Upgrade is not null || (request.Route.Protocol == BackendProtocol.Http && request.IsGrpc))
             ? failure with { IsExcused = true }
             : failure;
-
-    private static ForwardFailure DescribeOutage(ServiceCall call) =>
-        call.Balancer.Backends.Length == 0 ? new(FailureKind.Unreachable, 503, "the service has no running task")
-        : call.Request.Route.Port is null && Array.TrueForAll(call.Balancer.Backends, backend => backend.Port is null)
-            ? new(FailureKind.Unreachable, 503, "the port of the service's tasks is not known: name it in the route")
-        : new(FailureKind.Unreachable, 502, "no task of the service accepts connections");
 }

@@ -9,6 +9,9 @@ namespace Orchestrator.Proxy.Guards;
 /// <summary>The checks of a request's guarded routes.</summary>
 internal sealed class RouteGuards(BackendTable backends, RequestForwarder forwarder, TimeProvider time)
 {
+    internal const string WithheldReason = "the route is not served, because its protection cannot be applied";
+    internal const string ForbiddenReason = "the client's address is not allowed";
+
     private readonly RateLimiter rates = new();
     private readonly BasicAuthenticator logins = new(time);
     private readonly ErrorServiceCall errors = new(backends, forwarder);
@@ -19,9 +22,9 @@ internal sealed class RouteGuards(BackendTable backends, RequestForwarder forwar
         foreach (var guard in exchange.Guards)
         {
             if (guard.IsWithheld)
-                return new(503, "the route is not served, because its protection cannot be applied");
+                return new(503, WithheldReason);
             if (guard.Allow?.Contains(exchange.Client) == false && guard.Spec.Satisfy == SatisfyRule.All)
-                return new(403, "the client's address is not allowed");
+                return new(403, ForbiddenReason);
         }
 
         return null;

@@ -1,5 +1,6 @@
 using Orchestrator.Proxy.Forwarding;
 using System.Net;
+using System.Net.Sockets;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using Orchestrator.Proxy.Guards;
@@ -39,6 +40,14 @@ internal sealed class ClientConnection(ConnectionContext transport, ConnectionTa
     /// <summary>Null for HTTP/2.</summary>
     internal Http1Transport? Http1 { get; set; }
 
+    /// <summary>The route that the server name has chosen, as it was at the handshake; null for HTTP.</summary>
+    internal ServedRoute? TcpRoute { get; set; }
+
+    /// <summary>The connection to the task of <see cref="TcpRoute"/>. An abort closes it too.</summary>
+    internal Socket? TaskSocket { get; set; }
+
+    internal int? LocalPort => (transport.LocalEndPoint as IPEndPoint)?.Port;
+
     internal LoginConnections? Logins { get; set; }
 
     /// <summary>The reason why the proxy has closed the connection.</summary>
@@ -77,10 +86,16 @@ internal sealed class ClientConnection(ConnectionContext transport, ConnectionTa
     {
         if (transport.LocalEndPoint is not IPEndPoint local || !AddressRanges.Unmap(local.Address).Equals(own))
             return;
-        if (isClosing)
+        if (isClosing && TcpRoute is not null)
+            Abort("the address moves to another node");
+        else if (isClosing)
             transport.Features.Get<IConnectionLifetimeNotificationFeature>()?.RequestClose();
         isClosing = true;
     }
 
-    internal void Abort(string reason) => transport.Abort(new ConnectionAbortedException(AbortReason ??= reason));
+    internal void Abort(string reason)
+    {
+        transport.Abort(new ConnectionAbortedException(AbortReason ??= reason));
+        TaskSocket?.Dispose();
+    }
 }

@@ -5,8 +5,10 @@ using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
+using Orchestrator.Proxy.Tcp;
 
 namespace Orchestrator.Proxy.Listening;
 
@@ -23,12 +25,13 @@ internal sealed class ClientTls : IDuplexPipe, ITlsConnectionFeature, ITlsApplic
 
     private readonly ConnectionContext connection;
     private readonly IDuplexPipe plain;
+    private readonly RecordStream records;
     private readonly SslStream tls;
 
     internal ClientTls(ConnectionContext connection)
     {
         (this.connection, plain) = (connection, connection.Transport);
-        tls = new(new RecordStream(connection));
+        tls = new(records = new(connection));
         (Input, Output) = (PipeReader.Create(tls, Reading), PipeWriter.Create(tls, Writing));
     }
 
@@ -41,6 +44,12 @@ internal sealed class ClientTls : IDuplexPipe, ITlsConnectionFeature, ITlsApplic
     public X509Certificate2? ClientCertificate { get; set; }
 
     internal bool IsHttp2 => tls.NegotiatedApplicationProtocol == SslApplicationProtocol.Http2;
+
+    /// <summary>For a TCP route, in place of the pipes. A write needs a flush, and shows its failure only in <see cref="IsCut"/>.</summary>
+    internal SslStream Stream => tls;
+
+    /// <inheritdoc cref="RecordStream.IsCut"/>
+    internal bool IsCut => records.IsCut;
 
     public Task<X509Certificate2?> GetClientCertificateAsync(CancellationToken cancellationToken) => Task.FromResult(ClientCertificate);
 
@@ -56,13 +65,19 @@ internal sealed class ClientTls : IDuplexPipe, ITlsConnectionFeature, ITlsApplic
             SslStream stream, SslClientHelloInfo hello, object? state, CancellationToken token)
         {
             client.ServerName = ToPunycode(hello.ServerName.TrimEnd('.')).ToLowerInvariant();
-            client.Certificate = table.FindCertificate(client.ServerName, client.Peer, now);
+            var (port, settings) = (client.LocalPort ?? 0, table.Settings);
+            client.TcpRoute = table.Routes.FindTcp(client.ServerName, port, settings);
+            var isServed = client.TcpRoute is not null || port == settings.HttpsPort;
+            client.Certificate = isServed ? table.FindCertificate(client.ServerName, client.Peer, now) : null;
             if (client.Certificate?.Load() is { } context)
             {
 #pragma warning disable CA5398 // The host's OpenSSL may allow older versions.
                 return new()
                 {
-                    ServerCertificateContext = context, ApplicationProtocols = Protocols, AllowRenegotiation = false,
+                    ServerCertificateContext = context, AllowRenegotiation = false,
+
+                    // The proxy cannot know which protocols the task of a TCP route speaks, so it chooses none of the client's.
+                    ApplicationProtocols = client.TcpRoute is null ? Protocols : null,
                     EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
                 };
 #pragma warning restore CA5398
@@ -71,6 +86,14 @@ internal sealed class ClientTls : IDuplexPipe, ITlsConnectionFeature, ITlsApplic
             await plain.Output.WriteAsync(UnrecognizedName, token);
             throw new AuthenticationException("the server name has no certificate");
         }
+    }
+
+    /// <summary>Ends the proxy's direction in TLS and in TCP. The client can still send.</summary>
+    internal async Task EndSendingAsync()
+    {
+        await tls.ShutdownAsync();
+        await tls.FlushAsync();
+        connection.Features.GetRequiredFeature<IConnectionSocketFeature>().Socket.EndSending();
     }
 
     /// <summary>Sends close_notify, by which a client tells the end of a response without a length from a cut.</summary>

@@ -1,19 +1,29 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using System.Net;
+using System.Net.Sockets;
 using System.Security.Authentication;
 using Microsoft.AspNetCore.Connections;
+using Orchestrator.Proxy.Tcp;
 using Orchestrator.Proxy.Telemetry;
 
 namespace Orchestrator.Proxy.Listening;
 
-/// <summary>The steps of a connection before its first request: the limit, the PROXY header, TLS, and the version of HTTP.</summary>
-internal sealed class ConnectionSetup(ServedTable table, ConnectionTable connections, AccessLog log, TimeSpan timeout, TimeProvider time)
+/// <summary>A connection's first steps: the limit, the PROXY header, TLS, and the choice of a TCP route or of HTTP's version.</summary>
+internal sealed class ConnectionSetup(ProxyParts parts, ProxyOptions options)
 {
     /// <summary>The time that the aborted requests of a closed connection get to end.</summary>
     private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(2);
 
+    private readonly ServedTable table = parts.Table;
+    private readonly ConnectionTable connections = parts.Connections;
+    private readonly TimeProvider time = parts.Clock.Time;
+    private readonly TcpForwarder tcp = new(parts, options);
+
     private static ReadOnlySpan<byte> Http2Preface => "PRI "u8;
+
+    /// <summary>Whether no client of the socket's port speaks HTTP.</summary>
+    internal bool IsOnTcpPort(Socket socket) => !table.Routes.Tcp.IsEmpty && table.IsTcpPort(((IPEndPoint)socket.LocalEndPoint!).Port);
 
     internal async Task RunAsync(ConnectionContext connection, ConnectionDelegate http1, ConnectionDelegate http2)
     {
@@ -26,7 +36,8 @@ internal sealed class ConnectionSetup(ServedTable table, ConnectionTable connect
             connection.Features.Set(client);
             connection.Transport = new YieldingTransport(socket);
             await ServeAsync(connection, client, http1, http2);
-            await SendRestAsync(socket, client, closed);
+            if (connection is not DirectConnection)
+                await SendRestAsync(socket, client, closed);
         }
         finally
         {
@@ -36,10 +47,16 @@ internal sealed class ConnectionSetup(ServedTable table, ConnectionTable connect
 
     private async Task ServeAsync(ConnectionContext connection, ClientConnection client, ConnectionDelegate http1, ConnectionDelegate http2)
     {
-        var isTls = (connection.LocalEndPoint as IPEndPoint)?.Port == table.Settings.HttpsPort;
+        var isTls = connection is DirectConnection || client.LocalPort == table.Settings.HttpsPort;
         await using var tls = isTls ? new ClientTls(connection) : null;
         if (await NegotiateAsync(connection, client, tls) is not { } isHttp2)
             return;
+        if (client.TcpRoute is { } route)
+        {
+            await tcp.ServeAsync(client, route, tls!);
+            return;
+        }
+
         connection.ConnectionId = KestrelRefusals.ToConnectionId(isTls ? "https" : "http", client.PeerText);
         using var transport = client.Http1 = isHttp2 ? null : new(connection);
         await (isHttp2 ? AbandonAfterCloseAsync(http2(connection), connection.ConnectionClosed) : http1(connection));
@@ -73,7 +90,7 @@ internal sealed class ConnectionSetup(ServedTable table, ConnectionTable connect
     /// <summary>Returns whether the client speaks HTTP/2; null if it has failed or left.</summary>
     private async Task<bool?> NegotiateAsync(ConnectionContext connection, ClientConnection client, ClientTls? tls)
     {
-        using var deadline = new CancellationTokenSource(timeout, time);
+        using var deadline = new CancellationTokenSource(options.HandshakeTimeout, time);
         try
         {
             // The header is required of a listed address and never read from another: a guess would let clients name any address.
@@ -86,11 +103,15 @@ internal sealed class ConnectionSetup(ServedTable table, ConnectionTable connect
         }
         catch (Exception failure) when (failure is InvalidDataException or AuthenticationException)
         {
+            var isTcp = connection is DirectConnection || client.TcpRoute is not null;
             var reason = failure is InvalidDataException ? failure.Message
+                : isTcp && client.ServerName == "" ? "the client has sent no server name, which a TCP route needs"
+                : isTcp && client is { ServerName: not null, TcpRoute: null } ? "no TCP route has this server name and port"
                 : client is { ServerName: not null, Certificate: null } ? "the server name has no certificate"
                 : "the TLS handshake failed";
-            log.Add(AccessRecord.Refusal(
-                time.GetUtcNow(), client.PeerText, tls is null ? "http" : "https", AccessLog.Shorten(client.ServerName ?? ""), reason));
+            var scheme = isTcp ? TcpForwarder.Scheme : tls is null ? "http" : "https";
+            parts.AccessLog.Add(
+                AccessRecord.Refusal(time.GetUtcNow(), client.PeerText, scheme, AccessLog.Shorten(client.ServerName ?? ""), reason));
             return null;
         }
         catch (Exception gone) when (gone is IOException or OperationCanceledException)

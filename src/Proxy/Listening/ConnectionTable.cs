@@ -61,13 +61,16 @@ internal sealed class ConnectionTable(int maxConnections)
             entry.List?.Remove(entry);
     }
 
+    internal ClientConnection[] List()
+    {
+        lock (guard)
+            return [.. connections];
+    }
+
     /// <inheritdoc cref="Control.ControlCall.CloseConnections"/>
     internal void CloseAt(IPAddress own)
     {
-        ClientConnection[] all;
-        lock (guard)
-            all = [.. connections];
-        foreach (var connection in all)
+        foreach (var connection in List())
             connection.CloseIfAt(own);
     }
 
@@ -77,9 +80,7 @@ internal sealed class ConnectionTable(int maxConnections)
     /// </summary>
     internal int Shed()
     {
-        ClientConnection[] all;
-        lock (guard)
-            all = [.. connections];
+        var all = List();
         var (loads, total, closed) = (new Dictionary<ulong, int>(), 0, 0);
         foreach (var connection in all)
         {

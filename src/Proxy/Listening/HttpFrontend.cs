@@ -7,12 +7,14 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Orchestrator.Proxy.Tcp;
 
 namespace Orchestrator.Proxy.Listening;
 
 /// <summary>
 /// Kestrel, fed with the sockets that the proxy has accepted, so that ports can come and go while it runs. An endpoint of Kestrel speaks
-/// one version of HTTP without TLS, so there is one for each, and connections of the first are passed to the second.
+/// one version of HTTP without TLS, so there is one for each, and connections of the first are passed to the second. Kestrel
+/// also keeps the connections of TCP routes, so that one stop ends both kinds.
 /// </summary>
 internal sealed class HttpFrontend : IConnectionListenerFactory, IDisposable
 {
@@ -35,9 +37,12 @@ internal sealed class HttpFrontend : IConnectionListenerFactory, IDisposable
 
     private readonly SocketConnectionContextFactory transports;
     private readonly KestrelServer server;
+    private readonly ConnectionSetup setup;
 
     internal HttpFrontend(ConnectionSetup setup, ILoggerFactory logs)
     {
+        this.setup = setup;
+
         // Nothing on the path of a request blocks, so the thread that polls a socket can handle its request.
         transports = new(
             new() { UnsafePreferInlineScheduling = true, WaitForDataBeforeAllocatingBuffer = false, MaxReadBufferSize = BufferBytes },
@@ -66,13 +71,15 @@ internal sealed class HttpFrontend : IConnectionListenerFactory, IDisposable
     internal Task StopAsync(CancellationToken timeout) => server.StopAsync(timeout);
 
     public ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken = default) =>
-        new(new Listener(endpoint, endpoint.Equals(Http1) ? accepted : Channel.CreateBounded<Socket>(1), transports));
+        new(new Listener(endpoint, endpoint.Equals(Http1) ? accepted : Channel.CreateBounded<Socket>(1), Wrap));
 
     public void Dispose()
     {
         server.Dispose();
         transports.Dispose();
     }
+
+    private ConnectionContext Wrap(Socket socket) => setup.IsOnTcpPort(socket) ? new DirectConnection(socket) : transports.Create(socket);
 
     private static KestrelServerOptions CreateOptions() => new()
     {
@@ -94,8 +101,7 @@ internal sealed class HttpFrontend : IConnectionListenerFactory, IDisposable
         },
     };
 
-    private sealed class Listener(EndPoint endPoint, Channel<Socket> sockets, SocketConnectionContextFactory transports)
-        : IConnectionListener
+    private sealed class Listener(EndPoint endPoint, Channel<Socket> sockets, Func<Socket, ConnectionContext> wrap) : IConnectionListener
     {
         public EndPoint EndPoint => endPoint;
 
@@ -105,7 +111,7 @@ internal sealed class HttpFrontend : IConnectionListenerFactory, IDisposable
             {
                 try
                 {
-                    return transports.Create(socket);
+                    return wrap(socket);
                 }
                 catch (SocketException)
                 {

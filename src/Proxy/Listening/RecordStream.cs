@@ -22,6 +22,9 @@ internal sealed class RecordStream(ConnectionContext connection) : AsyncForwardS
     private byte[] unsent = [];
     private int written;
 
+    /// <summary>A write has failed, and has closed the connection.</summary>
+    internal bool IsCut { get; private set; }
+
     public override bool CanRead => true;
 
     public override bool CanWrite => true;
@@ -76,6 +79,7 @@ internal sealed class RecordStream(ConnectionContext connection) : AsyncForwardS
         }
         catch (Exception cut) when (cut is SocketException or ObjectDisposedException or OperationCanceledException)
         {
+            IsCut = true;
             connection.Abort(new ConnectionAbortedException("a write to the client has failed", cut));
         }
     }

@@ -27,6 +27,8 @@ internal sealed class HostRoutes
     /// <summary>The host's only route, if it has one that takes every request.</summary>
     internal ServedRoute? Only => routes is [{ Spec: { Path: null, Conditions.Count: 0 } } only] ? only : null;
 
+    internal bool HasTls => Array.Exists(routes, route => route.Spec.Schemes != RouteSchemes.Http);
+
     /// <summary>Null: no route is left.</summary>
     internal static HostRoutes? Change(HostRoutes? before, IReadOnlySet<ServedRoute> removed, IEnumerable<ServedRoute> added)
     {

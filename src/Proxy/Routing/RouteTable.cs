@@ -17,6 +17,8 @@ internal sealed class RouteTable
     private readonly ConcurrentDictionary<string, HostRoutes> hosts = new(StringComparer.Ordinal);
     private readonly Dictionary<ServiceId, ServedRoute[]> services = [];
 
+    internal TcpRouteTable Tcp { get; } = new();
+
     /// <summary>Every status reads it, and <c>SelectMany</c> would allocate for each service.</summary>
     internal IEnumerable<ServedRoute> All
     {
@@ -52,9 +54,21 @@ internal sealed class RouteTable
             name is not null && hosts.TryGetValue(name, out var routes) ? routes.Find(target, scheme, request, guards) : null;
     }
 
+    /// <summary>The TCP route of a handshake. On the HTTPS port, a name's own routes of either kind come before its wildcard's.</summary>
+    internal ServedRoute? FindTcp(string serverName, int port, ProxySettings settings)
+    {
+        if (Tcp.IsEmpty || IsHttps(serverName))
+            return null;
+        return Tcp.Find(serverName, port, settings.Config)
+            ?? (HostNames.WildcardFor(serverName) is { } wildcard && !IsHttps(wildcard) ? Tcp.Find(wildcard, port, settings.Config) : null);
+
+        bool IsHttps(string host) => port == settings.HttpsPort && hosts.GetValueOrDefault(host)?.HasTls == true;
+    }
+
     /// <summary>The routes of a host change in one step, so a path that moves to another service is never without its route.</summary>
     /// <param name="changes">At most one for each service.</param>
-    internal void Apply(IEnumerable<ServiceRoutes> changes, Func<ServiceId, BackendBalancer> findBalancer)
+    /// <returns>Whether a TCP route was replaced or removed.</returns>
+    internal bool Apply(IEnumerable<ServiceRoutes> changes, Func<ServiceId, BackendBalancer> findBalancer)
     {
         var (removed, added) = (new HashSet<ServedRoute>(), new List<ServedRoute>());
         foreach (var change in changes)
@@ -65,7 +79,9 @@ internal sealed class RouteTable
                 added.AddRange(services[change.ServiceId] = Compile(change, before, findBalancer(change.ServiceId)));
         }
 
-        var addedByHost = added.ToLookup(route => route.Spec.Host, StringComparer.Ordinal);
+        var removedTcp = removed.Where(route => route.Spec.IsTcp()).ToHashSet();
+        Tcp.Change(removedTcp, added.FindAll(route => route.Spec.IsTcp()));
+        var addedByHost = added.Where(route => !route.Spec.IsTcp()).ToLookup(route => route.Spec.Host, StringComparer.Ordinal);
         foreach (var host in added.Concat(removed).Select(route => route.Spec.Host).Distinct(StringComparer.Ordinal))
         {
             if (HostRoutes.Change(hosts.GetValueOrDefault(host), removed, addedByHost[host]) is { } routes)
@@ -73,6 +89,8 @@ internal sealed class RouteTable
             else
                 hosts.TryRemove(host, out _);
         }
+
+        return removedTcp.Count > 0;
     }
 
     /// <summary>A host and path keep their counters.</summary>
@@ -88,14 +106,15 @@ internal sealed class RouteTable
         var claims = service.Extended.Select(RouteClaim.From).ToHashSet();
         return
         [
-            .. service.Routes.Concat(service.Extended).Select(spec => Make(spec, false)),
+            .. service.Routes.Concat(service.Extended).Concat(service.Tcp ?? []).Select(spec => Make(spec, false)),
             .. service.Withheld.Where(spec => !claims.Contains(RouteClaim.From(spec))).Select(spec => Make(spec, true)),
+            .. (service.WithheldTcp ?? []).Select(spec => Make(spec, true)),
         ];
 
         ServedRoute Make(HttpRoute spec, bool isWithheld)
         {
-            if (!counters.TryGetValue(spec.Host + spec.Path, out var kept))
-                counters[spec.Host + spec.Path] = kept = new();
+            if (!counters.TryGetValue(spec.Host + spec.PathOrPort(), out var kept))
+                counters[spec.Host + spec.PathOrPort()] = kept = new();
             return new(spec, balancer, kept, isWithheld, CompileOnce)
             {
                 Position = position++, IsInMaintenance = service.IsInMaintenance, Identity = identity,

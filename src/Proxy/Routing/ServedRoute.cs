@@ -119,7 +119,7 @@ internal sealed class ServedRoute
         _ => target.LoosePath.AsSpan(Key.Length) is "" or ['/', ..],
     } && MeetsConditions(target, request, isLenient: true);
 
-    public override string ToString() => Spec.Host + Spec.Path;
+    public override string ToString() => Spec.Host + Spec.PathOrPort();
 
     private bool MeetsConditions(RequestTarget target, HttpRequest request, bool isLenient)
     {

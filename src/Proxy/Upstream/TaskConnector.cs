@@ -34,6 +34,21 @@ internal sealed class TaskConnector(IPEndPoint endPoint, bool isTls, ProxyOption
         return kept is null ? new(ConnectAsync(request, own, clock)) : new(kept);
     }
 
+    /// <summary>A connection for a TCP route. It has no user timeout, because its task may pause in reading for any time.</summary>
+    /// <exception cref="ConnectFailedException">There is no connection.</exception>
+    internal async Task<Socket> OpenTcpAsync(TimeProvider time)
+    {
+        using var deadline = new Deadline(options.ConnectTimeout, time, CancellationToken.None);
+        try
+        {
+            return await ConnectSocketAsync(TcpKeepAlive.ForClients, deadline.Token);
+        }
+        catch (Exception failure) when (failure is SocketException or OperationCanceledException)
+        {
+            throw new ConnectFailedException(failure);
+        }
+    }
+
     public void Dispose()
     {
         pool.Dispose();
@@ -97,7 +112,10 @@ internal sealed class TaskConnector(IPEndPoint endPoint, bool isTls, ProxyOption
         }
     }
 
-    private async Task<BackendStream> OpenSocketAsync(bool isPlainHttp1, CancellationToken stop)
+    private async Task<BackendStream> OpenSocketAsync(bool isPlainHttp1, CancellationToken stop) =>
+        new(await ConnectSocketAsync(options.TaskKeepAlive, stop), isPlainHttp1);
+
+    private async Task<Socket> ConnectSocketAsync(TcpKeepAlive keepAlive, CancellationToken stop)
     {
         var socket = new Socket(endPoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         try
@@ -106,8 +124,8 @@ internal sealed class TaskConnector(IPEndPoint endPoint, bool isTls, ProxyOption
             SetDscp(RoutePorts.ProxyDscp);
             await socket.ConnectAsync(endPoint, stop);
             SetDscp(0);
-            options.TaskKeepAlive.Apply(socket);
-            return new(socket, isPlainHttp1);
+            keepAlive.Apply(socket);
+            return socket;
         }
         catch
         {

@@ -17,6 +17,8 @@ internal sealed record ListItem(string Name, MappingNode Settings)
             "volumes" => new(Text("target"), Text("type") is "volume" or "bind" ? map.Without("target", "type") : map.Without("target")),
             "secrets" or "configs" => new(Text("source"), map.Without("source")),
             "ports" => new($"{Text("published")}:{Text("target")}".TrimStart(':'), map.Without("published", "target")),
+            ComposeNames.Extension + ".routes" when Text("published") is [_, ..] port =>
+                new($"{Text("host")}:{port}", map.Without("host", "published")),
             ComposeNames.Extension + ".routes" => new(Text("host") + Text("path"), map.Without("host", "path")),
             _ => new(number.ToString(CultureInfo.InvariantCulture), map),
         };

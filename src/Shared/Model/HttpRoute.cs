@@ -4,9 +4,15 @@ using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Shared.Model;
 
-/// <summary>A host name and a path whose HTTP requests the proxy forwards to a service's tasks.</summary>
+/// <summary>
+/// A host name and a path whose HTTP requests the proxy forwards to a service's tasks. With <see cref="BackendProtocol.Tcp"/>, a server
+/// name and a port whose TLS connections it forwards.
+/// </summary>
 public sealed record HttpRoute
 {
+    /// <summary>The <see cref="PathOrPort"/> of a TCP route without <see cref="Published"/>.</summary>
+    public const string OnHttpsPort = ":https";
+
     /// <summary>In lower-case ASCII, without a port or a final dot. <c>*.shop.example</c> matches exactly one more label.</summary>
     /// <remarks>Without TLS it may also be an IPv4 address, or <c>*</c> for the requests that match no other route.</remarks>
     public string Host { get => field ?? ""; init; } = "";
@@ -23,6 +29,9 @@ public sealed record HttpRoute
     public int? Port { get; init; }
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public BackendProtocol Protocol { get; init; }
+
+    /// <summary>The port on which the proxies listen for a TCP route; null: their HTTPS port.</summary>
+    public int? Published { get; init; }
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public RouteSchemes Schemes { get; init; }
 
@@ -97,6 +106,11 @@ public sealed record HttpRoute
     /// <summary>Whether an option of the route decides which clients it admits, or which path they reach.</summary>
     public bool NeedsExtendedProxy() => ForwardAuth is not null || Conditions.Count + Rewrites.Count + RedirectRules.Count > 0;
 
+    public bool IsTcp() => Protocol == BackendProtocol.Tcp;
+
+    /// <summary>The text after the host that tells a host's routes apart: the path, or <c>:8883</c> or <c>:https</c> for TCP.</summary>
+    public string? PathOrPort() => !IsTcp() ? Path : Published is { } port ? FormattableString.Invariant($":{port}") : OnHttpsPort;
+
     private static readonly IReadOnlyDictionary<string, string> NoHeaders = FrozenDictionary<string, string>.Empty;
 }
 
@@ -134,6 +148,9 @@ public enum BackendProtocol
 
     /// <summary>The task's certificate is not verified: its address comes from the cluster, not from a name.</summary>
     [JsonStringEnumMemberName("https")] Https,
+
+    /// <summary>The bytes of the client's TLS connection, whatever they mean.</summary>
+    [JsonStringEnumMemberName("tcp")] Tcp,
 }
 
 /// <summary>The schemes by which clients reach a route.</summary>

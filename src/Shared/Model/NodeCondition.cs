@@ -26,7 +26,8 @@ public sealed record NodeCondition
     public bool IsFailureOf(string use) => Type == ConditionTypes.DiskFailed && Subject.Contains(use, StringComparison.Ordinal);
 
     /// <summary>Whether it says that the node's proxy serves no route.</summary>
-    public bool StopsProxy() => Type == ConditionTypes.ProxyFailing && Subject is not (ProxySubjects.Routes or ProxySubjects.Upgrade);
+    public bool StopsProxy() => Type == ConditionTypes.ProxyFailing && Subject is not (ProxySubjects.Routes or ProxySubjects.Upgrade)
+        && !Subject.EndsWith(ProxySubjects.TcpRoutePort, StringComparison.Ordinal);
 }
 
 /// <summary>The things that a node keeps on a disk. Usually one disk has them all.</summary>

@@ -51,6 +51,9 @@ public sealed record ProxyConfig
 
     /// <summary>The ports in force: HTTP, then HTTPS.</summary>
     public int[] ListPorts() => [HttpPort ?? DefaultHttpPort, HttpsPort ?? DefaultHttpsPort];
+
+    /// <summary>The port on which a route takes TLS connections.</summary>
+    public int FindTlsPort(HttpRoute route) => route.Published ?? HttpsPort ?? DefaultHttpsPort;
 }
 
 /// <summary>The parts of Traefik's own configuration that concern its labels.</summary>

@@ -15,8 +15,10 @@ public sealed record RouteTraffic
     /// <summary>As in the route, so it may be a wildcard.</summary>
     public string Host { get => field ?? ""; init; } = "";
 
+    /// <summary>The route's <see cref="HttpRoute.PathOrPort"/>.</summary>
     public string? Path { get; init; }
 
+    /// <summary>For a TCP route, the connections that have reached a task or were refused.</summary>
     public long Requests { get; init; }
 
     /// <summary>Responses with a status of 400 to 499.</summary>

@@ -78,7 +78,7 @@ public sealed class PreviewRules(PreviewNames names)
     {
         foreach (var route in ListOwnRoutes(service))
         {
-            var address = route.Host + route.Path;
+            var address = route.Host + route.PathOrPort();
             if (!names.OwnsHost(route.Host))
                 yield return new(Routes, ForeignHost(route.Host)) { Item = address };
             foreach (var (_, secret) in RouteText.Secrets(route).Where(use => !names.Owns(use.Value)))

@@ -46,6 +46,12 @@ public sealed record ServiceRoutes
     /// </summary>
     public IReadOnlyList<HttpRoute> Extended { get; init => field = value ?? []; } = [];
 
+    /// <summary>The TCP routes. They have lists of their own, which a proxy of 0.15.0 ignores. Null: none.</summary>
+    public IReadOnlyList<HttpRoute>? Tcp { get; init; }
+
+    /// <summary>The TCP routes whose protection is not understood. They refuse their clients, whom a wildcard must not get.</summary>
+    public IReadOnlyList<HttpRoute>? WithheldTcp { get; init; }
+
     /// <summary>The requests of all routes get 503 and a page.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsInMaintenance { get; init; }
 
@@ -65,7 +71,9 @@ public sealed record ServiceRoutes
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool ScalesToZero { get; init; }
 
     /// <summary>Whether the entry removes its service from the table.</summary>
-    public bool IsRemoval() => Routes.Count + Withheld.Count + Extended.Count == 0 && !Authenticates;
+    public bool IsRemoval() => Routes.Count + Withheld.Count + Extended.Count == 0 && !HasTcpRoutes() && !Authenticates;
+
+    public bool HasTcpRoutes() => Tcp is [_, ..] || WithheldTcp is [_, ..];
 }
 
 /// <summary>The serving tasks of one routed service.</summary>

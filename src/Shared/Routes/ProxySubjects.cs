@@ -2,7 +2,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Shared.Routes;
 
-/// <summary>The subjects of the condition <see cref="ConditionTypes.ProxyFailing"/>, beside a port such as <c>443/tcp</c>.</summary>
+/// <summary>The subjects of the condition <see cref="ConditionTypes.ProxyFailing"/>.</summary>
 public static class ProxySubjects
 {
     /// <summary>The proxy does not run.</summary>
@@ -13,4 +13,11 @@ public static class ProxySubjects
 
     /// <summary>It runs the program of an earlier daemon, or a library that has been replaced.</summary>
     public const string Upgrade = "upgrade";
+
+    /// <summary>The end of the subject for a closed port that only TCP routes use. The proxy still serves all other routes.</summary>
+    public const string TcpRoutePort = "/tls";
+
+    /// <summary>The subject for a port that the proxy cannot open: <c>443/tcp</c>, or <c>8883/tls</c>.</summary>
+    public static string ForPort(ProxyConfig config, int port) =>
+        FormattableString.Invariant($"{port}{(config.ListPorts().Contains(port) ? "/tcp" : TcpRoutePort)}");
 }

@@ -12,7 +12,7 @@ public static partial class RouteKeys
     internal static IReadOnlyList<string> Extended { get; } =
     [
         "methods", "match_headers", "challenge", "timeout", "compress", "raw_path", "rewrite", "redirect_regex", "forward_auth", "cors",
-        "satisfy", "error_page",
+        "satisfy", "error_page", "published",
     ];
 
     private static SettingSyntax<bool?> Flag => new(

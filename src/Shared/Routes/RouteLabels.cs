@@ -27,7 +27,8 @@ public sealed record EffectiveRoutes(IReadOnlyList<HttpRoute> Routes, IReadOnlyL
     public static HttpRoute Withhold(HttpRoute route) => new()
     {
         Host = route.Host, Path = route.Path, Match = route.Match, Conditions = route.Conditions, Schemes = route.Schemes,
-        Challenge = route.Challenge,
+        Challenge = route.Challenge, Protocol = route.IsTcp() ? route.Protocol : default,
+        Published = route.IsTcp() ? route.Published : null,
     };
 }
 
@@ -86,7 +87,7 @@ public static class RouteLabels
                 found.AddRange(address.Where(part => options.Exists(option => option.Key == part.Key))
                     .Select(part => new Problem(part.Key, $"'{part.Key}' is already set by the label {group.Key}")));
                 found.ForEach(problem => Report(Place(labels, group.Key, problem.Where), problem.Message));
-                if (found.Exists(problem => problem.Where is "host" or "path" or "match"))
+                if (found.Exists(problem => problem.Where is "host" or "path" or "match" or "published"))
                     continue;
                 if (!claims.Add(RouteClaim.From(route)))
                     Report(Place(labels, group.Key, "host"), $"route {RouteClaim.From(route)} is listed twice");

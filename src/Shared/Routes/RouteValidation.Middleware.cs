@@ -96,7 +96,8 @@ public static partial class RouteValidation
         found.When(
             auth.Service.Length is 0 or > 255 || !auth.Service.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.'),
             "forward_auth", "forward authentication needs the name of a service, as in {service: auth, port: 9091, path: /api/verify}");
-        found.When(auth.Port is < 1 or > 65535, "forward_auth.port", $"port {auth.Port} is outside 1-65535");
+        Port(found, "forward_auth.port", auth.Port);
+        found.When(auth.Protocol == BackendProtocol.Tcp, "forward_auth.protocol", "forward authentication needs http, h2c or https");
         found.When(
             auth.Path is { } path && (path is not ['/', ..] || !IsHeaderText(path) || path.AsSpan().ContainsAny(' ', '#')),
             "forward_auth.path", $"'{auth.Path}' is not a path in ASCII, such as /api/verify");

@@ -22,6 +22,8 @@ public static partial class RouteValidation
 
     private static readonly TimeSpan MaxRatePeriod = TimeSpan.FromDays(1);
 
+    private static readonly string[] TcpKeys = ["host", "port", "protocol", "published", "tls", "certificate", "key", "challenge", "allow"];
+
     // These headers frame a message or belong to one connection: with a wrong value, two requests could be read as one.
     private static readonly string[] ConnectionHeaders =
         ["Connection", "Content-Length", "Keep-Alive", "Proxy-Connection", "TE", "Trailer", "Transfer-Encoding", "Upgrade"];
@@ -32,6 +34,33 @@ public static partial class RouteValidation
         if (route.Conditions.Contains(null) || route.Rewrites.Concat(route.RedirectRules).Contains(null))
             return [new("host", "a route's conditions and rules cannot be null")];
         Host(found, route);
+        if (route.IsTcp())
+            Tcp(found, route);
+        else
+            Http(found, route);
+        return [.. found.Problems.Select(problem => problem with { Message = ControlCharacters.Escape(problem.Message) })];
+    }
+
+    private static void Tcp(ProblemCollector found, HttpRoute route)
+    {
+        found.When(route.Port is null, "port", "a TCP route needs 'port', the port on which its tasks listen");
+        Port(found, "port", route.Port);
+        Port(found, "published", route.Published);
+        found.When(
+            route.Schemes != RouteSchemes.Https, "tls",
+            "a TCP route always has TLS, whose server name chooses the service: for plain TCP, publish the port under 'ports'");
+        Certificate(found, route with { Schemes = RouteSchemes.Https });
+        Challenge(found, route with { Schemes = RouteSchemes.Https });
+        Addresses(found, "allow", route.Allow);
+        foreach (var key in RouteText.Options(route).Select(option => option.Key.Split('.')[0]).Except(TcpKeys, StringComparer.Ordinal))
+            found.Add(key, $"'{key}' applies only to HTTP, and the route has the protocol tcp: remove it");
+    }
+
+    private static void Port(ProblemCollector found, string where, int? port) =>
+        found.When(port is < 1 or > 65535, where, $"port {port} is outside 1-65535");
+
+    private static void Http(ProblemCollector found, HttpRoute route)
+    {
         if (route.Path is { } path)
         {
             Path(found, "path", path);
@@ -42,7 +71,10 @@ public static partial class RouteValidation
         }
 
         found.When(route is { Path: null, Match: PathMatch.Exact }, "match", "an exact match needs a path");
-        found.When(route.Port is < 1 or > 65535, "port", $"port {route.Port} is outside 1-65535");
+        Port(found, "port", route.Port);
+        found.When(
+            route.Published is not null, "published",
+            "only a route with the protocol tcp has 'published': HTTP routes use the proxy's own ports");
         Certificate(found, route);
         Redirect(found, route);
         foreach (var prefix in Limited(found, "strip_prefix", route.StripPrefixes))
@@ -64,7 +96,6 @@ public static partial class RouteValidation
             route.StickyCookie is { } cookie && !IsToken(cookie), "sticky",
             $"'{route.StickyCookie}' is not the name of a cookie: use letters, digits, '-' and '_'");
         Middleware(found, route);
-        return [.. found.Problems.Select(problem => problem with { Message = ControlCharacters.Escape(problem.Message) })];
     }
 
     internal static void Addresses(ProblemCollector found, string where, IReadOnlyList<string> addresses)
@@ -89,7 +120,9 @@ public static partial class RouteValidation
         found.When(normal != route.Host, "host", $"write the host '{route.Host}' as '{normal}'");
         if (route.Schemes == RouteSchemes.Http)
             return;
-        found.When(!HostNames.AllowsTls(normal), "host", $"HTTPS needs a host name, and '{normal}' is not one: set tls to false");
+        found.When(!HostNames.AllowsTls(normal), "host", route.IsTcp()
+            ? $"a TCP route needs a host name, and '{normal}' is not one: name the host, or publish the port under 'ports'"
+            : $"HTTPS needs a host name, and '{normal}' is not one: set tls to false");
         found.When(
             route.Certificate is null && normal.Contains('_', StringComparison.Ordinal) && !HostNames.IsPrivate(normal), "host",
             $"no public authority signs a name with '_', such as '{normal}': use '-'");

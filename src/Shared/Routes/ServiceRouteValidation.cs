@@ -37,7 +37,7 @@ internal static class ServiceRouteValidation
             if (problems.Count > 0)
                 continue;
             var claim = RouteClaim.From(route);
-            found.When(!claims.Add(claim), $"{Setting}.{index}", $"route {claim} is listed twice", route.Host + route.Path);
+            found.When(!claims.Add(claim), $"{Setting}.{index}", $"route {claim} is listed twice", route.Host + route.PathOrPort());
             found.When(
                 route.Rewrites.Count > 1 || route.RedirectRules.Count > 1 || route.Cors is { OriginPatterns.Count: > 0 }
                     || !route.Conditions.All(condition => condition.HasKey),

@@ -34,8 +34,9 @@ internal sealed class RouteFlags
         var routes = (spec.Orch?.Routes ?? []).ToList();
         foreach (var text in remove is null ? [] : call.Get(remove) ?? [])
         {
-            // The option "match" and the conditions are needed only to choose between routes with one host and path.
-            var gone = RouteClaim.From(Parse(remove!, text, []));
+            // "match", the conditions and "published" are needed only to choose between routes with one host and path.
+            var named = Parse(remove!, text, []);
+            var gone = RouteClaim.From(named.Published is null ? named : named with { Protocol = BackendProtocol.Tcp });
             if (routes.RemoveAll(route => RouteClaim.From(route) == gone) == 0
                 && routes.RemoveAll(route => route.Host == gone.Host && (route.Path?.TrimEnd('/') ?? "") == (gone.Path ?? "")) == 0)
                 problems.Add($"{remove!.Name} '{text}': the service has no such route of its own");

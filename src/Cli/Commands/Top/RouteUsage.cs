@@ -33,7 +33,7 @@ internal sealed class RouteUsage(EngineClient client, TimeProvider time)
         [
             .. routes.Select(route =>
             {
-                var key = (route.ServiceId, route.Route.Host, route.Route.Path);
+                var key = (route.ServiceId, route.Route.Host, route.Route.PathOrPort());
                 var counted = now is null ? null : now.GetValueOrDefault(key) ?? new();
                 var added = earlier is null ? null : counted?.Requests - (earlier.GetValueOrDefault(key)?.Requests ?? 0);
                 return new RouteLoad(route, counted, added >= 0 && seconds > 0 ? added / seconds : null) { MissingNodes = missing };

@@ -1,6 +1,7 @@
 // Changes of the single settings that make tasks fail. All others are changed in the stack file.
 import { joinWords, splitWords } from '../lib/shell.js';
 import { h } from '../lib/view.js';
+import { pathOrPort } from '../parts/addresses.js';
 import { field } from '../parts/dialog.js';
 import { askToUpdate } from './service.js';
 
@@ -94,12 +95,12 @@ export function setPorts(service) {
     });
 }
 
-export const setRoutePort = (service, { Host: host, Path: path, Match: match, Port: port }) => askToUpdate(service, {
-    title: `Set the port of ${host}${path ?? ''}`,
-    fields: () => portField('Container port', 'port', port, true),
+export const setRoutePort = (service, old) => askToUpdate(service, {
+    title: `Set the port of ${old.Host}${pathOrPort(old)}`,
+    fields: () => portField('Container port', 'port', old.Port, true),
     same: null, // --route-add replaces a route, and would need all its options
     change: (spec, values) => {
-        const route = spec.Orch?.Routes?.find(one => one.Host === host && one.Path === path && one.Match === match);
+        const route = spec.Orch?.Routes?.find(one => one.Host === old.Host && pathOrPort(one) === pathOrPort(old) && one.Match === old.Match);
         if (!route)
             throw new Error('This route is defined by a service label. Change the label instead.');
         route.Port = Number(values.port);

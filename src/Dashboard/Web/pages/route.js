@@ -4,7 +4,7 @@ import { mayReadCluster } from '../lib/session.js';
 import { problems, status } from '../lib/status.js';
 import { h } from '../lib/view.js';
 import { size, span } from '../lib/words.js';
-import { routeAddress } from '../parts/addresses.js';
+import { isTcp, routeAddress } from '../parts/addresses.js';
 import { facts } from '../parts/facts.js';
 import { followHistory } from '../parts/history.js';
 import { card, head, tabs } from '../parts/layout.js';
@@ -53,8 +53,8 @@ function certificate(rows) {
 }
 
 // Headers are shown without their values, which may be credentials.
-const options = ({ Route: route, Backends: backends = [] }) =>
-    card(`Path ${route.Path ?? '/'}${route.Match === 'exact' ? ' (exact)' : ''}`, null, facts([
+const options = ({ URL: url, Route: route, Backends: backends = [] }) =>
+    card(isTcp(route) ? `TCP port ${url.split(':').at(-1)}` : `Path ${route.Path ?? '/'}${route.Match === 'exact' ? ' (exact)' : ''}`, null, facts([
     ['Redirects to', route.Redirect], ['Port', !route.Redirect && (route.Port ?? 'Detected automatically')],
     ['Backends', backends.slice(0, 20).join(', ')], ['Allowed clients', route.Allow?.join(', ') ?? 'All'],
     ['Basic authentication', route.BasicAuth && (route.BasicAuth.Secret ? `Users from the secret ${route.BasicAuth.Secret}` : 'On')],

@@ -10,9 +10,14 @@ const notHttp = new Set([21, 22, 25, 53, 143, 465, 587, 993, 1433, 1883, 2379, 3
 
 export const externalLink = (href, text) => h('a.address', { href, target: '_blank', rel: 'noopener noreferrer' }, text, icon('external'));
 
+export const isTcp = route => route.Protocol === 'tcp';
+
+/** The text after the host that tells a host's routes apart, as in HttpRoute.cs. */
+export const pathOrPort = route => isTcp(route) ? `:${route.Published ?? 'https'}` : route.Path ?? '';
+
 export function routeAddress({ URL: url, Route: route }) {
     const text = url.replace(/^https:\/\//, '');
-    return route.Host.startsWith('*') ? h('span.address', text) : externalLink(url, text);
+    return route.Host.startsWith('*') || isTcp(route) ? h('span.address', text) : externalLink(url, text);
 }
 
 /** A port of a node, as a link if a browser can probably open it. */

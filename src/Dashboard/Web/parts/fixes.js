@@ -14,6 +14,7 @@ import { stackOf } from '../lib/stacks.js';
 import { status } from '../lib/status.js';
 import { nodeName } from '../lib/tasks.js';
 import { h } from '../lib/view.js';
+import { pathOrPort } from './addresses.js';
 import { routesOf } from './addresses.js';
 import { button } from './layout.js';
 
@@ -35,7 +36,7 @@ const onVolume = (label, run) => ({ Subject: name }) => {
 function routeOf(service, { Kind: kind, Subject: host, Arguments: values, Tasks: tasks = [] }) {
     const closed = tasks.flatMap(id => live.tasks.get(id)?.Status.PortMismatch?.Closed ?? []);
     return service.Spec.Orch?.Routes?.find(route =>
-        kind === 'route' ? route.Host === host && (route.Path ?? '') === (values?.path ?? '') : closed.includes(`${route.Port}/tcp`));
+        kind === 'route' ? route.Host === host && pathOrPort(route) === (values?.path ?? '') : closed.includes(`${route.Port}/tcp`));
 }
 
 /** A node's problem concerns the service that publishes the port in its argument `part`. */

@@ -7,7 +7,7 @@ import { mayReadCluster } from '../lib/session.js';
 import { nodeName } from '../lib/tasks.js';
 import { h } from '../lib/view.js';
 import { count } from '../lib/words.js';
-import { externalLink } from './addresses.js';
+import { externalLink, isTcp, pathOrPort } from './addresses.js';
 import { serviceLink } from './layout.js';
 import { table } from './table.js';
 import { time } from './time.js';
@@ -15,7 +15,7 @@ import { time } from './time.js';
 /** The upper limits of the buckets of `Latency` in milliseconds, as in RouteTraffic.cs. The last bucket is above all of them. */
 const limits = [1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1000, 2500, 5000, 10000];
 
-const keyOf = (id, { Host: host, Path: path }) => `${id} ${host}${path ?? ''}`;
+const keyOf = (id, route) => `${id} ${route.Host}${pathOrPort(route)}`;
 
 /** Polls the counters of all proxies while `isWanted()`. Its value maps each route to its RouteTraffic, with `perSecond`. */
 export function followTraffic({ signal }, isWanted = () => true) {
@@ -43,7 +43,7 @@ export function routeTable(rows, traffic, empty = '') {
         ({ name, class: 'end', by: row => -(counters(row)[member] ?? 0), show: row => number(counters(row)[member]) });
     return [
         table('routes', rows, [
-            { name: 'Route', by: row => `${row.Route.Host}${row.Route.Path ?? ''}`, show: address },
+            { name: 'Route', by: row => `${row.Route.Host}${pathOrPort(row.Route)}`, show: address },
             { name: 'Service', by: row => row.ServiceName, show: target },
             { name: 'Certificate', by: row => row.Certificate?.NotAfter, show: certificate },
             ...!mayReadCluster() ? [] : [
@@ -58,9 +58,9 @@ export function routeTable(rows, traffic, empty = '') {
     ];
 }
 
-const address = ({ URL: url, Route: { Host: host, Path: path, Match: match } }) => [
-    h('a', { href: routePath(host) }, host, path), match === 'exact' && h('span.soft', ' (exact)'),
-    !host.startsWith('*') && h('small', externalLink(url, url)),
+const address = ({ URL: url, Route: route }) => [
+    h('a', { href: routePath(route.Host) }, route.Host, route.Path), route.Match === 'exact' && h('span.soft', ' (exact)'),
+    isTcp(route) ? h('small', url) : !route.Host.startsWith('*') && h('small', externalLink(url, url)),
 ];
 
 function target({ ServiceID: id, ServiceName: name, Route: route, Backends: backends = [], IsScaledToZero: isOnDemand }) {

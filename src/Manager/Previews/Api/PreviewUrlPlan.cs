@@ -22,7 +22,7 @@ internal static class PreviewUrlPlan
 
         // A route also counts as withheld if another service defines its middleware, because that is not looked up here.
         var routes = deploy.Spec.Services.Concat(skipped).Select(spec => RouteLabels.Effective(spec, config))
-            .SelectMany(found => found.Routes.Concat(found.Withheld)).Where(route => !HostNames.IsWildcard(route.Host));
+            .SelectMany(found => found.Routes.Concat(found.Withheld)).Where(route => !HostNames.IsWildcard(route.Host) && !route.IsTcp());
         var best = routes.OrderBy(route => route.Redirect is null ? 0 : 1).ThenBy(route => route.Path?.Length ?? 0)
             .ThenBy(route => route.Host.Length).FirstOrDefault();
         return best is null ? null : RouteOverviews.Url(config, best);

@@ -23,12 +23,15 @@ internal static class RouteOverviews
         if (state.RouteIndex.IsEmpty)
             return [];
         var (nodes, closed) = (ProxyNodes.List(state).ToList(), ProxyPorts.ListClosed(state));
-        var proxies = DescribeProxies(state, nodes, isRedacted: request.IsRedacted || request.Deployer is not null);
+        var (config, isRedacted) = (state.RouteIndex.Config, request.IsRedacted || request.Deployer is not null);
+        var proxies = DescribeProxies(state, nodes, condition => condition.StopsProxy(), isRedacted);
+        var tcpPorts = state.RouteIndex.TcpPorts.ToDictionary(port => port, port => DescribeProxies(
+            state, nodes, c => c.Type == ConditionTypes.ProxyFailing && c.Subject == ProxySubjects.ForPort(config, port), isRedacted));
         return
         [
             .. state.RouteIndex.ByService.Values.Where(service => request.Deployer?.OwnsService(service.Id.Value) ?? true)
                 .SelectMany(service => RouteProblems.Describe(state, service, int.MaxValue), Row)
-                .OrderBy(row => row.Route.Host, StringComparer.Ordinal).ThenBy(row => row.Route.Path, StringComparer.Ordinal),
+                .OrderBy(row => row.Route.Host, StringComparer.Ordinal).ThenBy(row => row.Route.PathOrPort(), StringComparer.Ordinal),
         ];
 
         RouteOverview Row(RoutedService service, RouteState found)
@@ -41,35 +44,35 @@ internal static class RouteOverviews
             [
                 found.Problem?.Line ?? (found is { Forwards: true, Backends: [] } && !isIdle ? NoTask : null),
                 nodes.Count == 0 ? RouteProblems.FindNoProxy(state, service, found.Route).Line : proxies,
+                tcpPorts.GetValueOrDefault(found.Route.Published ?? 0),
                 RouteProblems.FindRecordProblem(state, service, found.Route)?.Line,
             ];
             return new()
             {
-                Route = found.Route, ServiceId = service.Id, ServiceName = service.Name, Url = Url(state.RouteIndex.Config, found.Route),
+                Route = found.Route, ServiceId = service.Id, ServiceName = service.Name, Url = Url(config, found.Route),
                 Backends = found.Backends, IsScaledToZero = isIdle, Certificate = CertificateOverviews.Build(state, found.Route, now),
                 Problems = [.. problems.OfType<string>(), .. labels], LabelProblems = labels,
-                IsBlocked = ProxyPorts.Block(state.RouteIndex.Config, found.Route, closed),
+                IsBlocked = ProxyPorts.Block(config, found.Route, closed),
             };
         }
     }
 
-    /// <summary>A failing proxy is the problem of its node, and concerns every route.</summary>
-    private static string? DescribeProxies(ClusterState state, List<Node> nodes, bool isRedacted)
+    /// <summary>A failing proxy is the problem of its node, and concerns routes too.</summary>
+    private static string? DescribeProxies(ClusterState state, List<Node> nodes, Func<NodeCondition, bool> concerns, bool isRedacted)
     {
         var failing = (from node in nodes
                        where node.Status.State != NodeState.Down
-                       from condition in node.Status.Conditions.Where(StopsProxy).Take(1)
+                       from condition in node.Status.Conditions.Where(concerns).Take(1)
                        let shown = isRedacted ? Confidential.Redact(condition) : condition
                        select $"on node {VolumeReasons.Hostname(state, node.Id)}, {shown.Message}")
             .Order(StringComparer.Ordinal).ToList();
         return failing.Count <= 1 ? failing.FirstOrDefault() : $"{failing[0]} (the proxies of {failing.Count} nodes fail)";
     }
 
-    private static bool StopsProxy(NodeCondition condition) =>
-        condition is { Type: ConditionTypes.ProxyFailing, Subject: not (ProxySubjects.Routes or ProxySubjects.Upgrade) };
-
     internal static string Url(ProxyConfig config, HttpRoute route)
     {
+        if (route.IsTcp())
+            return FormattableString.Invariant($"tls://{route.Host}:{config.FindTlsPort(route)}");
         var (scheme, port, usual) = route.Schemes == RouteSchemes.Http ? ("http", config.HttpPort, 80) : ("https", config.HttpsPort, 443);
         var host = HostNames.InUrl(route.Host);
         return FormattableString.Invariant($"{scheme}://{host}{(port is null || port == usual ? "" : $":{port}")}{route.Path}");

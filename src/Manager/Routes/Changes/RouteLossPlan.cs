@@ -26,7 +26,7 @@ internal static class RouteLossPlan
         where lost.Count > 0
         select ProblemTypes.RouteUnprotected.On(
             new(ProblemSubject.Route, change.Key.Value, route.Host, change.Before!.Stack),
-            ("part", route.Host + route.Path), ("path", route.Path), ("protections", string.Join(" and ", lost))))
+            ("part", route.Host + route.PathOrPort()), ("path", route.PathOrPort()), ("protections", string.Join(" and ", lost))))
         .DistinctBy(loss => loss.Key, StringComparer.Ordinal);
 
     /// <summary>The host names that have no route after the change, and that no wildcard takes over.</summary>
@@ -35,7 +35,7 @@ internal static class RouteLossPlan
         from route in change.Before?.Routes ?? []
         where !new[] { route.Host, HostNames.WildcardFor(route.Host) }.OfType<string>().Any(after.RouteIndex.ByHost.ContainsKey)
         let added = (change.After?.Routes ?? []).Where(next => change.Before!.Routes.All(former => former.Host != next.Host))
-        let isRenamed = added.Any(next => next.Path == route.Path && ListLost(route, next).Count == 0)
+        let isRenamed = added.Any(next => next.PathOrPort() == route.PathOrPort() && ListLost(route, next).Count == 0)
         orderby isRenamed // a name counts as renamed only if all its routes are
         select ProblemTypes.HostRemoved.On(
             new(ProblemSubject.Route, change.Key.Value, route.Host, change.Before!.Stack), ("part", route.Host), (Renamed, isRenamed)))
@@ -64,7 +64,8 @@ internal static class RouteLossPlan
         var claim = RouteClaim.From(route);
         foreach (var host in new[] { route.Host, HostNames.WildcardFor(route.Host), HostNames.Any }.OfType<string>())
         {
-            var taker = index.OfHost(host)
+            var taker = index.OfHost(host).Where(other => other.IsTcp() == route.IsTcp())
+                .Where(other => index.Config.FindTlsPort(other) == index.Config.FindTlsPort(route))
                 .Where(other => Covers(other, route.Path ?? "/") && (other.Conditions.Count == 0 || RouteClaim.From(other) == claim))
                 .OrderByDescending(other => other.Path?.TrimEnd('/').Length ?? 0).ThenByDescending(other => RouteClaim.From(other) == claim)
                 .FirstOrDefault();

@@ -171,7 +171,7 @@ internal static class RouteProblems
 
     private static ClusterProblem Found(
         ProblemType type, ClusterState state, RoutedService service, HttpRoute route, (string Name, object? Value) argument) =>
-        type.On(Subject(state, service, route), ("part", route.Host), ("path", route.Path), argument);
+        type.On(Subject(state, service, route), ("part", route.Host), ("path", route.PathOrPort()), argument);
 
     private static ProblemSubject Subject(ClusterState state, RoutedService service, HttpRoute route) => new(
         ProblemSubject.Route, service.Id.Value, route.Host,

@@ -34,7 +34,7 @@ internal static class AuthServerNames
         // A service of the user's own stack comes first. Any stack can choose an alias, so that counts only on the user's networks.
         List<Service> Choose(List<Service> named, string name) => named.FindAll(other => StackOf(other) == StackOf(user)) is [_, ..] own
             ? own
-            : named.FindAll(other => support < TraefikSupport.Full || other.Spec.Name == name
+            : named.FindAll(other => support < TraefikSupport.Pages || other.Spec.Name == name
                 || NetworksOf(other).Overlaps(NetworksOf(user)));
     }
 

@@ -36,7 +36,7 @@ internal static class AuthServerRoutes
     {
         var path = auth.Path?.Split('?')[0] ?? "/";
         var covering = owners.SelectMany(owner => owner.All.Where(route => !index.IsHeldFrom(owner, route)))
-            .Where(route => route.Host == auth.Service && Covers(route, path)).ToList();
+            .Where(route => route.Host == auth.Service && !route.IsTcp() && Covers(route, path)).ToList();
         var length = covering.Max(route => route.Path?.Length);
         return auth.Port is 80 or 443 && covering.FindAll(route => route.Path?.Length == length) is [var only] && !only.NeedsExtendedProxy()
             && only is { Redirect: null, BasicAuth: null, Allow.Count: 0, StripPrefixes.Count: 0 }

@@ -1,5 +1,6 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Routes;
 
 namespace Orchestrator.Manager.Routes.State;
 
@@ -12,9 +13,10 @@ internal static class ProxyPorts
         var troubled = state.NodeIndex.WithConditions.Values.Where(node => IsReadyProxy(state, node)).ToList();
         return troubled.Count == 0 ? [] :
         [
-            .. from port in state.RouteIndex.Config.ListPorts()
-               where troubled.Exists(node => Lacks(node, port))
-               where state.Nodes.Values.All(node => !IsReadyProxy(state, node) || Lacks(node, port))
+            .. from port in state.RouteIndex.Config.ListPorts().Concat(state.RouteIndex.TcpPorts)
+               let subject = ProxySubjects.ForPort(state.RouteIndex.Config, port)
+               where troubled.Exists(node => Lacks(node, subject))
+               where state.Nodes.Values.All(node => !IsReadyProxy(state, node) || Lacks(node, subject))
                select port,
         ];
     }
@@ -23,13 +25,13 @@ internal static class ProxyPorts
     internal static bool Block(ProxyConfig config, HttpRoute route, List<int> closed)
     {
         var hasHttp = route.Schemes != RouteSchemes.Https && !closed.Contains(config.HttpPort ?? ProxyConfig.DefaultHttpPort);
-        var hasHttps = route.Schemes != RouteSchemes.Http && !closed.Contains(config.HttpsPort ?? ProxyConfig.DefaultHttpsPort);
+        var hasHttps = route.Schemes != RouteSchemes.Http && !closed.Contains(config.FindTlsPort(route));
         return !hasHttp && !hasHttps;
     }
 
     private static bool IsReadyProxy(ClusterState state, Node node) =>
         node.Status.State == NodeState.Ready && ProxyNodes.Includes(state, node);
 
-    private static bool Lacks(Node node, int port) => node.Status.Conditions.Any(
-        condition => condition.Type == ConditionTypes.ProxyFailing && condition.Subject == FormattableString.Invariant($"{port}/tcp"));
+    private static bool Lacks(Node node, string subject) =>
+        node.Status.Conditions.Any(condition => condition.Type == ConditionTypes.ProxyFailing && condition.Subject == subject);
 }

@@ -22,11 +22,15 @@ internal static class RouteChecks
     /// <summary>The error pages of one service. Every proxy has them in its table.</summary>
     internal const int MaxPageBytes = 256 << 10;
 
-    private const string RoutesMember = "Orch.Routes";
+    internal const string RoutesMember = "Orch.Routes";
 
     internal static IEnumerable<RouteConflict> Find(ClusterState before, ClusterState after) => after.RouteIndex.IsEmpty
         ? []
-        : [.. OfRoutes(before, after), .. OfPages(before, after), .. OfNetworks(before, after), .. OfPorts(before, after)];
+        :
+        [
+            .. OfRoutes(before, after), .. OfPages(before, after), .. OfNetworks(before, after), .. OfPorts(before, after),
+            .. TcpRouteChecks.Find(before, after),
+        ];
 
     /// <summary>The reason why the service cannot go back to its previous spec; null if it can.</summary>
     internal static string? FindRollbackProblem(ClusterState state, Service service) => service.PreviousSpec is { } previous
@@ -48,7 +52,7 @@ internal static class RouteChecks
                 if (holder is not null
                     && !reported.Contains((address, holder.Id, service.Id)) && reported.Add((address, service.Id, holder.Id)))
                     yield return new(RefusalKind.Conflict, $"route {address} of {service.Owner} is already in use by {holder.Owner}",
-                        name, RoutesMember) { Route = route.Host + route.Path };
+                        name, RoutesMember) { Route = route.Host + route.PathOrPort() };
             }
 
             // The name is not repeated: it may be a password or a key itself.
@@ -56,7 +60,7 @@ internal static class RouteChecks
             {
                 foreach (var key in MissingSecrets(after, route))
                     yield return new(RefusalKind.Invalid, $"'{key}' of route {route.Host}{route.Path}: there is no secret of that name",
-                        name, RoutesMember) { Route = route.Host + route.Path };
+                        name, RoutesMember) { Route = route.Host + route.PathOrPort() };
             }
         }
     }
@@ -83,7 +87,7 @@ internal static class RouteChecks
     private static bool HadClaim(ClusterState before, RoutedService service, HttpRoute route) =>
         before.RouteIndex.Claiming(route).Any(old => old.Id == service.Id && (service.IsPruned || !old.IsPruned));
 
-    private static bool IsSuccession(RoutedService a, RoutedService b) => a.IsPruned != b.IsPruned && a.Stack == b.Stack;
+    internal static bool IsSuccession(RoutedService a, RoutedService b) => a.IsPruned != b.IsPruned && a.Stack == b.Stack;
 
     private static IEnumerable<string> MissingSecrets(ClusterState state, HttpRoute route) =>
         RouteText.Secrets(route).Where(use => state.SecretNamed(use.Value) is null).Select(use => use.Key);
@@ -101,6 +105,8 @@ internal static class RouteChecks
         foreach (var port in after.RouteIndex.ReservedPorts.Distinct())
         {
             var wasReserved = before.RouteIndex.ReservedPorts.Contains(port);
+            if (!wasReserved && after.RouteIndex.TcpPorts.Contains(port))
+                continue; // TcpRouteChecks names the route that asks for it
             var earlier = wasReserved ? Holders(before, port).Select(holder => holder.Owner).ToList() : [];
             foreach (var (owner, service) in Holders(after, port).Where(holder => !earlier.Contains(holder.Owner, StringComparer.Ordinal)))
             {
@@ -116,7 +122,7 @@ internal static class RouteChecks
     }
 
     /// <summary>With a label for the proxies, a port in host mode may be open on other nodes. A node reports it if it is not.</summary>
-    private static IEnumerable<(string Owner, string? Service)> Holders(ClusterState state, int port)
+    internal static IEnumerable<(string Owner, string? Service)> Holders(ClusterState state, int port)
     {
         if (state.Registry?.Spec?.Port == port)
             yield return ("the cluster's registry", null);

@@ -40,6 +40,9 @@ internal sealed record RouteIndex
     /// <summary>The host names below each wildcard. See <see cref="WildcardKey"/>.</summary>
     private BTreeMap<string, bool> ByWildcard { get; init; } = BTreeMap<string, bool>.Empty;
 
+    /// <summary>The number of TCP routes with each <see cref="HttpRoute.Published"/>. Those without one count under zero.</summary>
+    private BTreeMap<int, int> ByPublished { get; init; } = BTreeMap<int, int>.Empty;
+
     /// <summary>Empty unless Traefik's labels are read.</summary>
     private MiddlewareIndex Middlewares { get; init; } = MiddlewareIndex.Empty;
 
@@ -50,7 +53,14 @@ internal sealed record RouteIndex
     internal bool IsEmpty => ByService.Count == 0;
 
     /// <summary>The TCP ports that the proxies hold; none without routes.</summary>
-    internal IReadOnlyList<int> ReservedPorts => IsEmpty ? [] : Config.ListPorts();
+    internal IReadOnlyList<int> ReservedPorts => IsEmpty ? [] : [.. Config.ListPorts(), .. TcpPorts];
+
+    internal bool HasTcpRoutes => ByPublished.Count > 0;
+
+    /// <summary>The ports that the proxies hold only for TCP routes.</summary>
+    internal IEnumerable<int> TcpPorts => ByPublished.Keys.Except([0, .. Config.ListPorts()]);
+
+    internal bool IsPublished(int port) => ByPublished.ContainsKey(port);
 
     /// <summary>The routes of a host name, in the order of their services' ids.</summary>
     internal IEnumerable<HttpRoute> OfHost(string host) => ByHost.GetValueOrDefault(host)?.Values.SelectMany(routes => routes) ?? [];
@@ -144,7 +154,7 @@ internal sealed record RouteIndex
         var after = RoutedService.From(service, found, IsAuthServer(id));
         if (after is not null && AuthServerNames.Resolve(service!, found, services, Support) is { } servers)
             after = after with { AuthServers = servers };
-        if (after is not null && found.IsFromTraefik && Support == TraefikSupport.Full)
+        if (after is not null && found.IsFromTraefik && Support >= TraefikSupport.Pages)
             after = AuthServerRoutes.Resolve(after, this, services);
         var index = (ReferenceEquals(middlewares, Middlewares) ? this : this with { Middlewares = middlewares }).With(id, after);
 
@@ -175,7 +185,7 @@ internal sealed record RouteIndex
 
     /// <summary>A route for exactly one path takes nothing from the route for the paths below it, so the two claims differ.</summary>
     private static string Claim(HttpRoute route) =>
-        (route is { Match: PathMatch.Exact, Path: { } path } ? $"{route.Host} ={path}" : $"{route.Host} {route.Path?.TrimEnd('/')}")
+        (route is { Match: PathMatch.Exact, Path: { } path } ? $"{route.Host} ={path}" : $"{route.Host} {route.PathOrPort()?.TrimEnd('/')}")
         + RouteClaim.From(route).Conditions;
 
     private IEnumerable<RoutedService> Under(BTreeMap<ServiceIndex.NameKey, bool> map, string name) =>
@@ -205,12 +215,16 @@ internal sealed record RouteIndex
             ByService = ByService.SetOrRemove(id, after),
             ByHost = byHost,
             ByWildcard = byWildcard,
+            ByPublished = Count(Count(ByPublished, before, -1), after, 1),
             ByClaim = Edit(ByClaim, service => service.All.Select(Claim)),
             BySecret = Edit(BySecret, service => service.All.SelectMany(RoutedService.SecretsOf)),
             ByConfig = Edit(ByConfig, service => service.PageNames),
             ByAuthName = Edit(ByAuthName, service => service.AuthNames),
             ByAuthServer = Edit(ByAuthServer, service => service.AuthServerIds.Select(server => server.Value)),
         };
+
+        BTreeMap<int, int> Count(BTreeMap<int, int> map, RoutedService? service, int sign) => (service?.All ?? [])
+            .Where(route => route.IsTcp()).Aggregate(map, (rest, route) => rest.AddCount(route.Published ?? 0, sign, batch));
 
         BTreeMap<ServiceIndex.NameKey, bool> Edit(BTreeMap<ServiceIndex.NameKey, bool> map, Func<RoutedService, IEnumerable<string>> names)
         {

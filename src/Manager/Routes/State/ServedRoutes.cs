@@ -11,7 +11,9 @@ internal static class ServedRoutes
     /// <summary>A route is withheld if its secret has no users, or if its forward authentication has no service.</summary>
     internal static ServiceRoutes From(ClusterState state, RoutedService service)
     {
-        var (routes, extended, withheld) = (new List<HttpRoute>(), new List<HttpRoute>(), service.Withheld.Where(IsOwn).ToList());
+        var (routes, extended, tcp) = (new List<HttpRoute>(), new List<HttpRoute>(), new List<HttpRoute>());
+        var unserved = service.Withheld.Where(IsOwn).ToLookup(route => route.IsTcp());
+        var withheld = unserved[false].ToList();
         var isInMaintenance = service.IsStopped || IsInMaintenance(state, service);
         foreach (var route in service.Routes.Where(IsOwn))
         {
@@ -24,7 +26,7 @@ internal static class ServedRoutes
             };
             var isWithheld = served is { BasicAuth.Users.Count: 0 } or { ForwardAuth.Service: "" };
             var isExtended = isInMaintenance || route.NeedsExtendedProxy();
-            (isWithheld ? withheld : isExtended ? extended : routes).Add(served);
+            (route.IsTcp() ? tcp : isWithheld ? withheld : isExtended ? extended : routes).Add(served);
         }
 
         var pages = service.PageNames.Select(state.ConfigNamed).OfType<Config>()
@@ -32,6 +34,7 @@ internal static class ServedRoutes
         return service.ToTable() with
         {
             Routes = routes, Extended = extended, Withheld = withheld, ErrorPages = pages.Count > 0 ? pages : null,
+            Tcp = tcp.Count > 0 ? tcp : null, WithheldTcp = unserved.Contains(true) ? [.. unserved[true]] : null,
             IsInMaintenance = isInMaintenance,
             MaintenanceKey = service.IsStopped ? null : state.Maintenances.GetValueOrDefault(service.Stack ?? "")?.Key,
         };

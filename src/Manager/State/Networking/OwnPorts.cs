@@ -21,6 +21,9 @@ internal sealed record OwnPort(string Protocol, int Number, string Purpose, stri
 /// <summary>The register of orch's own ports. Whatever gives out or admits a port asks it.</summary>
 internal static class OwnPorts
 {
+    /// <summary>The purpose of the ports that the proxies hold only for TCP routes.</summary>
+    internal const string TcpRoutes = "a TCP route";
+
     /// <summary>The ports that are open in this state.</summary>
     internal static IEnumerable<OwnPort> InUse(ClusterState state) =>
         List(state, hasUsers: state.Users.Count > 0, encrypts: () => state.Networks.Values.Any(n => NetworkEncryption.IsOn(n.Options)));
@@ -56,10 +59,10 @@ internal static class OwnPorts
             yield return new("tcp", registry.Port, "the cluster's registry", "orch registry enable --port") { IsKnownToApply = false };
         foreach (var port in state.RouteIndex.ReservedPorts.Distinct())
         {
-            yield return new("tcp", port, "the proxy", "--proxy-http-port or --proxy-https-port")
-            {
-                IsOnSomeNodes = true, IsKnownToApply = false,
-            };
+            var (purpose, flag) = state.RouteIndex.Config.ListPorts().Contains(port)
+                ? ("the proxy", "--proxy-http-port or --proxy-https-port")
+                : (TcpRoutes, "its key 'published'");
+            yield return new("tcp", port, purpose, flag) { IsOnSomeNodes = true, IsKnownToApply = false };
         }
     }
 }

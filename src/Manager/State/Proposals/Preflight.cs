@@ -116,7 +116,7 @@ internal static class Preflight
     private static IReadOnlyList<Problem> Service(ClusterState state, ServiceSpec spec, Service? stored, VolumeSettingChecks volumes) =>
     [
         .. ServiceSpecValidation.Check(spec), .. SpecLimit.Check(spec, stored?.Spec), .. volumes.Check(spec, stored?.Spec),
-        .. ScheduleValidation.CheckHostHasZones(spec), .. MeshAddress.CheckIngress(state, spec),
+        .. ScheduleValidation.CheckHostHasZones(spec), .. MeshAddress.CheckIngress(state, spec), .. TcpRouteAdmission.Check(state, spec),
     ];
 
     private static List<Problem> Stack(ClusterState state, DeployStack deploy)

@@ -1,3 +1,4 @@
+using Orchestrator.Manager.Routes.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Hosting;
@@ -14,7 +15,7 @@ internal static class ReleaseAdmission
         var reason = command switch
         {
             JoinNode { Node: { Spec.Role: NodeRole.Manager, Description: { } about } } => RefuseNode(about) ?? RefuseManager(state, about),
-            JoinNode { Node.Description: { } about } => RefuseNode(about),
+            JoinNode { Node.Description: { } about } join => RefuseNode(about) ?? TcpRouteAdmission.RefuseNode(state, join.Node),
             UpdateNode { Spec.Role: NodeRole.Manager } update when !state.NodeIndex.Managers.ContainsKey(update.Id) =>
                 state.Nodes.GetValueOrDefault(update.Id)?.Description is { } about ? RefuseManager(state, about) : null,
             _ => null,

@@ -1,5 +1,6 @@
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Routes.Traefik;
 
 namespace Orchestrator.Manager.State.Replay;
@@ -12,7 +13,10 @@ internal static class TraefikReplay
     {
         if (AnyLacks(nodes.Managers.Values, ApplyChanges.TraefikOptions))
             return TraefikSupport.Basic;
-        return AnyLacks(nodes.Outdated.Values, ApplyChanges.RoutePages) ? TraefikSupport.Extended : TraefikSupport.Full;
+        if (AnyLacks(nodes.Outdated.Values, ApplyChanges.RoutePages))
+            return TraefikSupport.Extended;
+        var described = nodes.Outdated.Values.Where(node => node.Description is not null);
+        return !described.All(ClusterCapabilities.TcpRoutes.IsSupportedBy) ? TraefikSupport.Pages : TraefikSupport.Full;
     }
 
     private static bool AnyLacks(IEnumerable<Node> nodes, ApplyChange change) =>

@@ -26,6 +26,8 @@ internal static class RoutePolicy
             var isHeld = scope.State.RouteIndex.Claiming(route).Any(holder => scope.OwnsService(holder.Id));
             if (!isHeld && Describe(scope, route) is { } subject)
                 refusals.Add(UserGrants.Refuse(scope.User, subject, $"{UserGrants.Route}:{route.Host}"));
+            if (route.Published is { } port && NeedsGrant(scope, port))
+                refusals.Add(UserGrants.Refuse(scope.User, $"port {port}, which the hosts may use,", $"{UserGrants.Port}:{port}"));
             refusals.AddRange(kept.ListOtherSecrets(route).Select(name => ServicePolicy.RefuseUse(scope, after.SecretNamed(name))));
             if (kept.FindOtherPage(route) is { } page)
                 refusals.Add(ServicePolicy.RefuseUse(scope, after.ConfigNamed(page)));
@@ -78,6 +80,10 @@ internal static class RoutePolicy
     private static bool ChangesRoutes(RoutedService? before, RoutedService? after) => before is null || after is null
         ? (before ?? after)!.All.Any()
         : !before.HasSameContent(after with { Authenticates = before.Authenticates });
+
+    /// <summary>Any stack may share a port that the proxies already hold, because the host name chooses the service.</summary>
+    private static bool NeedsGrant(DeployerScope scope, int port) => ServicePolicy.IsHostPort(port)
+        && !scope.State.RouteIndex.IsPublished(port) && !scope.State.RouteIndex.Config.ListPorts().Contains(port);
 
     private static string? RefuseServer(DeployerScope scope, string name) =>
         UserGrants.Refuse(

@@ -26,6 +26,9 @@ internal sealed class ServicePolicy(DeployerScope scope, ClusterState after, Ser
 
     private ContainerSpec Spec => service.Spec.TaskTemplate.ContainerSpec ?? new();
 
+    /// <summary>Whether the hosts' own programs may use the port.</summary>
+    internal static bool IsHostPort(int number) => number < FirstFreePort || UsualPorts.Contains(number);
+
     /// <summary>The problems of the whole spec, as release 0.11.0 finds them.</summary>
     internal IEnumerable<Problem> CheckInApply() => [.. CheckAccess(), .. CheckImage(), .. CheckNames(), .. CheckInterface(null, after)];
 
@@ -151,7 +154,7 @@ internal sealed class ServicePolicy(DeployerScope scope, ClusterState after, Ser
     private string? RefusePort(PortConfig port)
     {
         var number = port.PublishedPort;
-        var isTaken = number < FirstFreePort || UsualPorts.Contains(number) || OwnPorts.Reserved(after).Any(IsSame)
+        var isTaken = IsHostPort(number) || OwnPorts.Reserved(after).Any(IsSame)
             || after.ServiceIndex.References.Publishing(number).Any(id => !scope.User.Owns(after.Services[id].Spec.Labels));
         var text = number.ToString(CultureInfo.InvariantCulture);
 

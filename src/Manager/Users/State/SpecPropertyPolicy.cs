@@ -38,7 +38,7 @@ internal static class SpecPropertyPolicy
         [typeof(HttpRoute)] =
             "Host? Path Match Port Protocol Schemes Certificate? Key? Redirect StripPrefixes RequestHeaders ResponseHeaders BasicAuth "
             + "Allow MaxBody RateLimit StickyCookie Conditions Challenge Timeout Compress RawPath Rewrites RedirectRules ForwardAuth Cors "
-            + "Satisfy ErrorPage? ErrorService! CompressTypes! HasTemporaryRedirect HasTemporaryHttpsRedirect",
+            + "Satisfy ErrorPage? ErrorService! CompressTypes! HasTemporaryRedirect HasTemporaryHttpsRedirect Published?",
         [typeof(RouteCondition)] = "Subject Name Values Pattern IsNegated",
         [typeof(RewriteRule)] = "Pattern To IsPermanent",
         [typeof(ForwardAuthConfig)] = "Service? Port Path Protocol Headers Cookies Login PreserveHost Host!",

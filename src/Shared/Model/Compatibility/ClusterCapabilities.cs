@@ -85,6 +85,12 @@ public static class ClusterCapabilities
         StoredProperties = ["Description.LacksGlusterServer", "Status.IsServerStarting", "Status.ServerError"],
     });
 
+    /// <summary>An older manager cannot read such a route, and an older proxy does not serve it.</summary>
+    public static ClusterCapability TcpRoutes { get; } = Add(new("a TCP route", Release16, CapabilityScope.AllNodes)
+    {
+        StoredProperties = ["Routes[].Published"],
+    });
+
     private static ClusterCapability Add(ClusterCapability capability)
     {
         Entries.Add(capability);

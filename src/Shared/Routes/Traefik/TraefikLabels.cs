@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Shared.Routes.Traefik;
 
@@ -7,6 +8,9 @@ public sealed class TraefikLabels
 {
     public const int MaxRouters = 100;
     public const int MaxTextLength = 256 << 10;
+
+    /// <summary>The kinds of the sections below <c>traefik.tcp</c>.</summary>
+    internal const string TcpRouters = "tcp.routers", TcpServices = "tcp.services", TcpMiddlewares = "tcp.middlewares";
 
     private const string Prefix = "traefik.";
     private const string Enable = Prefix + "enable";
@@ -26,16 +30,27 @@ public sealed class TraefikLabels
     public static bool AreUsedBy(ServiceSpec spec) => Has(spec.Labels) || Has(spec.TaskTemplate.ContainerSpec?.Labels);
 
     /// <summary>Whether the labels describe a router, or a frontend of version 1.</summary>
-    public static bool HasRouters(ServiceSpec spec) => AreUsedBy(spec) && Read(spec).Sections("routers").Any();
+    public static bool HasRouters(ServiceSpec spec) =>
+        AreUsedBy(spec) && Read(spec) is var read && read.Sections("routers").Concat(read.Sections(TcpRouters)).Any();
 
     /// <summary>The middlewares that the service defines, which the routers of other services may use.</summary>
     public static IReadOnlyList<TraefikSection> MiddlewaresOf(ServiceSpec spec) =>
         AreUsedBy(spec) ? [.. Read(spec).Sections("middlewares").Where(section => section.Name[0] != TraefikV1Labels.Mark)] : [];
 
     /// <summary>The label of each router's rule with each host name in it, served or not. A rule without one has <c>*</c>.</summary>
-    public static IEnumerable<KeyValuePair<string, string>> ListHosts(ServiceSpec spec) =>
-        (AreUsedBy(spec) ? Read(spec).Sections("routers") : []).Select(router => router.Find("rule")).OfType<TraefikLabel>()
-            .SelectMany(rule => TraefikRule.Parse(rule.Value, isExtended: true).Select(one => KeyValuePair.Create(rule.Key, one.Host)));
+    /// <remarks>A TCP router without a host name never becomes a route, and is left out.</remarks>
+    public static IEnumerable<KeyValuePair<string, string>> ListHosts(ServiceSpec spec)
+    {
+        if (!AreUsedBy(spec))
+            return [];
+        var read = Read(spec);
+        return List("routers", rule => TraefikRule.Parse(rule, isExtended: true))
+            .Concat(List(TcpRouters, TraefikRule.ParseTcp).Where(label => label.Value != HostNames.Any));
+
+        IEnumerable<KeyValuePair<string, string>> List(string kind, Func<string, IReadOnlyList<RuleCondition>> parse) =>
+            read.Sections(kind).Select(router => router.Find("rule")).OfType<TraefikLabel>()
+                .SelectMany(rule => parse(rule.Value).Select(one => KeyValuePair.Create(rule.Key, one.Host)));
+    }
 
     /// <summary>Traefik reads a service's labels in a swarm, and a container's on one host. Here both count, the service's first.</summary>
     internal static TraefikLabels Read(ServiceSpec spec)
@@ -55,7 +70,7 @@ public sealed class TraefikLabels
         return read;
     }
 
-    /// <param name="kind"><c>routers</c>, <c>services</c> or <c>middlewares</c>.</param>
+    /// <param name="kind"><c>routers</c>, <c>services</c> or <c>middlewares</c>, or one of the kinds for TCP.</param>
     internal IEnumerable<TraefikSection> Sections(string kind) => sections.Where(section => section.Key.Kind == kind)
         .Select(section => new TraefikSection(section.Key.Name, section.Value)).OrderBy(section => section.Name, StringComparer.Ordinal);
 
@@ -92,8 +107,14 @@ public sealed class TraefikLabels
                     when name[0] != TraefikV1Labels.Mark:
                     Add(kind, name, new(label.Key, label.Option.Split('.', 4)[3], label.Value));
                     break;
-                case ["tcp" or "udp", "routers" or "services" or "middlewares", ..]:
-                    Problems.Ignore(label, "the proxy forwards only HTTP; publish the port instead");
+                case ["tcp", ("routers" or "services" or "middlewares") and var kind, { Length: > 0 } name, _]:
+                    Add($"tcp.{kind}", name, new(label.Key, label.Option.Split('.', 4)[3], label.Value));
+                    break;
+                case ["tcp", "routers" or "services" or "middlewares", ..]:
+                    Problems.Ignore(label, "it lacks a name or an option");
+                    break;
+                case ["udp", "routers" or "services" or "middlewares", ..]:
+                    Problems.Ignore(label, "the proxy forwards no UDP; publish the port instead");
                     break;
                 case var _ when TraefikV1Labels.IsLabel(label):
                     older.Add(label);

@@ -12,6 +12,9 @@ internal sealed class TraefikMatchers(bool isExtended)
 
     internal bool IsExtended => isExtended;
 
+    /// <summary>The rule is that of a TCP router, which has other matchers.</summary>
+    internal bool IsTcp { get; init; }
+
     /// <summary>The alternatives that a matcher with its arguments stands for.</summary>
     internal List<RuleCondition> Read(string matcher, List<string> values) => (isExtended ? matcher.ToLowerInvariant() : "", values) switch
     {
@@ -47,17 +50,17 @@ internal sealed class TraefikMatchers(bool isExtended)
             : path with { Unknown = $"a route cannot match the pattern '{written}'" };
     }
 
-    private RuleCondition Read(string matcher, string value) => matcher.ToLowerInvariant() switch
+    private RuleCondition Read(string matcher, string value) => (IsTcp, matcher.ToLowerInvariant()) switch
     {
-        "host" or "hostheader" =>
+        (false, "host" or "hostheader") or (true, "hostsni") =>
             HostNames.Normalize(value, out var problem) is { } host ? new() { Host = host } : new() { Unknown = problem },
-        "hostregexp" => HostPattern(value) is { } host
+        (false, "hostregexp") or (true, "hostsniregexp") => HostPattern(value) is { } host
             ? new() { Host = host }
             : new() { Unknown = $"the pattern '{value}' is neither one host name nor all names of a domain" },
-        "path" => Path(value, PathMatch.Exact),
-        "pathprefix" => Path(value, PathMatch.Prefix),
-        "pathregexp" => PathPattern(value),
-        "clientip" => new() { Clients = [value] },
+        (false, "path") => Path(value, PathMatch.Exact),
+        (false, "pathprefix") => Path(value, PathMatch.Prefix),
+        (false, "pathregexp") => PathPattern(value),
+        (_, "clientip") => new() { Clients = [value] },
         _ => new() { Unknown = $"a route cannot match by {matcher}" },
     };
 

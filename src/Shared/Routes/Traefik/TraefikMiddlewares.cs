@@ -115,7 +115,7 @@ internal sealed class TraefikMiddlewares(Func<string, IEnumerable<TraefikSection
             case ["headers", "sslredirect" or "ssltemporaryredirect"] when label.Flag == true:
                 RedirectToHttps(isTemporary: middleware.Find("headers.ssltemporaryredirect")?.Flag == true);
                 break;
-            case ["errors", ..] when setup.Support == TraefikSupport.Full:
+            case ["errors", ..] when setup.Support >= TraefikSupport.Pages:
                 if (label == middleware.Labels[0])
                     AddErrorService(middleware);
                 break;

@@ -21,7 +21,7 @@ internal sealed record TraefikPathRedirect(string From, string To)
             return null;
 
         // This group also matches the start of a longer path. Released managers read it as the host alone, and claim the one path.
-        if (start is "(.*)" && support == TraefikSupport.Full)
+        if (start is "(.*)" && support >= TraefikSupport.Pages)
             return null;
         var (from, to) = (text[start.Length..^1], target[kept.Length..]);
         return from != to && IsPlain(from) && IsPlain(to) ? new(from, to) : null;

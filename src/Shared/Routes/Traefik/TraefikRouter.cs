@@ -9,6 +9,10 @@ internal sealed class TraefikRouter
     /// <summary>The option with the length of a translated rule as it was written, which is its default priority.</summary>
     internal const string RuleLength = "rule length";
 
+    /// <summary>Reasons that block a TCP router too.</summary>
+    internal const string TwoListsOfClients = "both the rule and a middleware list clients, and a route has one list",
+        MayProtect = "orch does not understand it, and the route may need it as a protection";
+
     // Entry points are defined in Traefik's own configuration, so only their names tell what they are.
     private static readonly string[] HttpNames = ["http", "web", "insecure", "webinsecure", "webhttp", "http80", "web80"];
     private static readonly string[] HttpsNames =
@@ -33,12 +37,12 @@ internal sealed class TraefikRouter
         (Redirects, PathRedirects, FileMiddlewares) = (middlewares.Redirects, middlewares.PathRedirects, middlewares.FromFile);
         blockers.AddRange(middlewares.Blockers);
         if (Schemes.Contains("https") && Tls.FindBlocker() is { } options)
-            blockers.Add(new(options, "these TLS options demand a client certificate, or may do so: give them with --traefik-config"));
+            blockers.Add(new(options, TraefikTls.MayDemandCertificate));
         Route = WithService(middlewares.Route, router.Find("service"), labels, serviceName);
         foreach (var problem in RouteValidation.Check(Route with { Host = "localhost" }))
             blockers.Add(new((problem.Where == "port" ? null : router.Find("middlewares"))?.Key ?? rule.Key, problem.Message));
         if (Route.Allow.Count > 0 && Conditions.Any(condition => condition.Clients.Count > 0))
-            blockers.Add(new(rule.Key, "both the rule and a middleware list clients, and a route has one list"));
+            blockers.Add(new(rule.Key, TwoListsOfClients));
         foreach (var problem in Conditions.Where(c => c.Clients.Count > 0)
             .SelectMany(c => RouteValidation.Check(new() { Host = "localhost", Allow = c.Clients })))
             blockers.Add(new(rule.Key, problem.Message));
@@ -107,7 +111,7 @@ internal sealed class TraefikRouter
             case var name when name.StartsWith("observability.", StringComparison.Ordinal) || Tls.TryRead(label, name):
                 break;
             default:
-                blockers.Add(new(label.Key, "orch does not understand it, and the route may need it as a protection"));
+                blockers.Add(new(label.Key, MayProtect));
                 break;
         }
     }
@@ -116,7 +120,7 @@ internal sealed class TraefikRouter
     private void ReadEntryPoints(TraefikSection router, TraefikMiddlewares middlewares)
     {
         var setup = middlewares.Setup;
-        var hasTls = router.Labels.Any(l => l.Name == "tls" ? l.Flag != false : l.Name.StartsWith("tls.", StringComparison.Ordinal));
+        var hasTls = TraefikTls.IsUsedBy(router);
         var label = router.Find("entrypoints");
         var names = label is { Items: [_, ..] named } ? named : [.. setup.DefaultEntryPoints()];
         var served = Array.FindAll(names, name => setup.SchemeOf(name) is not null);

@@ -22,7 +22,8 @@ internal sealed class TraefikRoutes(TraefikProblems problems, TraefikSupport sup
         var labels = TraefikLabels.Read(spec);
         var asked = new SortedSet<string>(StringComparer.Ordinal);
         var sections = labels.Sections("routers").ToList();
-        if (sections.Count > TraefikLabels.MaxRouters)
+        var tcpRouters = labels.Sections(TraefikLabels.TcpRouters).Count();
+        if (Math.Max(sections.Count, setup.ReadsTcp ? tcpRouters : 0) > TraefikLabels.MaxRouters)
             return TooLarge($"{TraefikLabels.MaxRouters} routers");
         var routers = new List<TraefikRouter>();
         foreach (var section in sections)
@@ -36,12 +37,13 @@ internal sealed class TraefikRoutes(TraefikProblems problems, TraefikSupport sup
         if (sections.Count == 0 && !labels.Sections("middlewares").Any() && labels.Sections("services").FirstOrDefault() is { } unused)
             labels.Problems.Add(unused.Labels[0].Key, "not served: the service has no router, and orch has no default rule");
         var made = new TraefikRoutes(labels.Problems, setup.Support);
-        if (!made.TryAdd(routers) || made.routes.Count + made.withheld.Count > RouteValidation.MaxRoutes
+        var tcp = TraefikTcpRoutes.Read(labels, setup, spec.Name);
+        if (!made.TryAdd(routers, tcp) || made.routes.Count + made.withheld.Count > RouteValidation.MaxRoutes
             || made.routes.Sum(RouteText.Length) > RouteValidation.MaxTotalLength)
             return TooLarge($"{RouteValidation.MaxRoutes} routes or {RouteValidation.MaxTotalLength} characters of routes");
         if (made.routes.SelectMany(RoutePatterns.List).Distinct(StringComparer.Ordinal).Count() > RoutePatterns.MaxPatterns)
             return TooLarge($"{RoutePatterns.MaxPatterns} different patterns");
-        var isExposed = routers.Count == 0 || TraefikExposure.IsExposed(spec, setup, labels.Problems);
+        var isExposed = routers.Count + tcp.Routes.Count == 0 || TraefikExposure.IsExposed(spec, setup, labels.Problems);
         var result = new EffectiveRoutes(made.routes, made.withheld, labels.Problems.ToList())
         {
             SharedMiddlewares = [.. asked], FileMiddlewares = [.. routers.SelectMany(router => router.FileMiddlewares).Distinct()],
@@ -63,7 +65,7 @@ internal sealed class TraefikRoutes(TraefikProblems problems, TraefikSupport sup
     }
 
     /// <summary>False if there are too many branches.</summary>
-    private bool TryAdd(List<TraefikRouter> routers)
+    private bool TryAdd(List<TraefikRouter> routers, EffectiveRoutes tcp)
     {
         var written = routers.SelectMany(Branches).Take(MaxBranches + 1).ToList();
         var hosts = written.Select(branch => branch.Condition.Host).Distinct().ToList();
@@ -76,13 +78,15 @@ internal sealed class TraefikRoutes(TraefikProblems problems, TraefikSupport sup
         if (all.Count > MaxBranches)
             return false;
         foreach (var host in all.GroupBy(branch => branch.Condition.Host).OrderBy(host => host.Key, StringComparer.Ordinal))
-            AddHost(support == TraefikSupport.Full ? ClientBranches.Separate([.. host]) : [.. host]);
+            AddHost(support >= TraefikSupport.Pages ? ClientBranches.Separate([.. host]) : [.. host]);
 
         // A router on another entry point is shown as withheld, unless a router on the proxy's own has the same requests.
         var claims = routes.Concat(withheld).Select(RouteClaim.From).ToHashSet();
         withheld.AddRange(routers.Where(router => router.Schemes.Count == 0).SelectMany(router => router.Conditions)
             .Where(c => c.Unknown is null && c.Host != HostNames.Any).Select(c => At(c, new() { Schemes = RouteSchemes.Http }))
             .Where(route => claims.Add(RouteClaim.From(route))));
+        routes.AddRange(tcp.Routes);
+        withheld.AddRange(tcp.Withheld);
         return true;
     }
 

@@ -17,14 +17,20 @@ internal sealed class TraefikRule
     private readonly TraefikMatchers matchers;
     private int at;
 
-    private TraefikRule(string text, bool isExtended) => (this.text, matchers) = (text, new(isExtended));
+    private TraefikRule(string text, TraefikMatchers matchers) => (this.text, this.matchers) = (text, matchers);
 
     /// <summary>A rule that cannot be read gives one condition that is not understood.</summary>
-    internal static IReadOnlyList<RuleCondition> Parse(string text, bool isExtended)
+    internal static IReadOnlyList<RuleCondition> Parse(string text, bool isExtended) => Parse(text, new TraefikMatchers(isExtended));
+
+    /// <summary>The same for a TCP router.</summary>
+    internal static IReadOnlyList<RuleCondition> ParseTcp(string text) =>
+        Parse(text, new TraefikMatchers(isExtended: false) { IsTcp = true });
+
+    private static List<RuleCondition> Parse(string text, TraefikMatchers matchers)
     {
         try
         {
-            var parser = new TraefikRule(text, isExtended);
+            var parser = new TraefikRule(text, matchers);
             var conditions = parser.Or(depth: 0);
             return parser.Peek() is null ? MergeClients(conditions) : throw parser.Expected("'&&' or '||'");
         }

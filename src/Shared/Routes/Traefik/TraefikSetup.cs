@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Settings;
 
 namespace Orchestrator.Shared.Routes.Traefik;
 
@@ -21,6 +22,8 @@ public sealed class TraefikSetup
     internal TraefikSupport Support { get; }
 
     internal bool IsExtended => Support >= TraefikSupport.Extended;
+
+    internal bool ReadsTcp => Support == TraefikSupport.Full;
 
     /// <summary>See <see cref="ProxyConfig.Traefik"/>.</summary>
     internal bool IsGiven { get; }
@@ -58,6 +61,15 @@ public sealed class TraefikSetup
         null or [':', ..] or ['0', '.', ..] or ['[', ':', ':', ']', ..] => TraefikRouter.SchemeOf(entryPoint),
         _ => null,
     };
+
+    /// <summary>The TCP port of an entry point that listens on all addresses; null if it does not, or if its address is unknown.</summary>
+    internal int? PortOf(string entryPoint)
+    {
+        var address = FindEntryPoint(entryPoint)?.Find("address")?.Value.Replace("/tcp", "", StringComparison.OrdinalIgnoreCase) ?? "";
+        var colon = address.LastIndexOf(':');
+        var isPublic = colon >= 0 && address[..colon] is "" or "0.0.0.0" or "[::]";
+        return isPublic && SettingSyntax.ParseCount(address[(colon + 1)..]) is > 0 and <= 65535 and var port ? port : null;
+    }
 
     internal bool UsesDns(string resolver) => sections.GetValueOrDefault($"certificatesresolvers.{resolver.ToLowerInvariant()}")?.Labels
         .Any(option => option.Flag != false) == true;

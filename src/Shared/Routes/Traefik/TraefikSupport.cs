@@ -9,6 +9,9 @@ public enum TraefikSupport
     /// <summary>Also forward authentication, rewrites, conditions and CORS. A node runs release 0.12.0.</summary>
     Extended,
 
-    /// <summary>Also error pages, and several routers for one path by the client's address.</summary>
+    /// <summary>Also error pages, and several routers for one path by the client's address. A node runs 0.15.0 or older.</summary>
+    Pages,
+
+    /// <summary>Also TCP routers.</summary>
     Full,
 }

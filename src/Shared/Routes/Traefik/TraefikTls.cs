@@ -6,9 +6,16 @@ namespace Orchestrator.Shared.Routes.Traefik;
 /// <summary>The TLS options of one router and of its entry points.</summary>
 internal sealed class TraefikTls(TraefikSetup setup)
 {
+    /// <summary>The reason for the label of <see cref="FindBlocker"/>.</summary>
+    internal const string MayDemandCertificate =
+        "these TLS options demand a client certificate, or may do so: give them with --traefik-config";
+
     private readonly List<string> domains = [];
     private readonly List<TraefikLabel> options = [];
     private string? resolver;
+
+    internal static bool IsUsedBy(TraefikSection router) =>
+        router.Labels.Any(label => label.Name == "tls" ? label.Flag != false : label.Name.StartsWith("tls.", StringComparison.Ordinal));
 
     /// <summary>False if the option is unknown. The router's own options come last.</summary>
     /// <param name="name">The option's name as a router has it.</param>

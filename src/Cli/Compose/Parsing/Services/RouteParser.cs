@@ -12,14 +12,19 @@ internal static class RouteParser
     internal static IReadOnlyList<ComposeRoute> Read(MapReader extension) =>
         [.. extension.Items(Key).Select(item => Read(extension, item)).OfType<ComposeRoute>()];
 
-    /// <summary>The host, path and conditions of an item as they are written; null if it has no host.</summary>
+    /// <summary>The host, path or TCP port, and conditions of an item as they are written; null if it has no host.</summary>
     internal static string? Address(ComposeNode item) => item switch
     {
         ScalarNode text => string.Concat(RouteOptions.Expand(text.Text).Where(o => o.Key != "tls").Select(o => o.Value)),
+        MappingNode map when map.Find("host")?.Value is ScalarNode host && IsTcp(map) =>
+            host.Text + (map.Find("published")?.Value is ScalarNode port ? $":{port.Text}" : HttpRoute.OnHttpsPort),
         MappingNode map when map.Find("host")?.Value is ScalarNode host => host.Text + (map.Find("path")?.Value as ScalarNode)?.Text
             + Describe(map.Find("methods")?.Value) + Describe(map.Find("match_headers")?.Value),
         _ => null,
     };
+
+    private static bool IsTcp(MappingNode item) =>
+        item.Find("protocol")?.Value is ScalarNode protocol && protocol.Text.Equals("tcp", StringComparison.OrdinalIgnoreCase);
 
     private static string Describe(ComposeNode? conditions) => conditions switch
     {

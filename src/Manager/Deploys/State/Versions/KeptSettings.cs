@@ -98,7 +98,8 @@ internal sealed class KeptSettings(IReadOnlyList<StackItem> today, IReadOnlyList
         var claims = former.Append(spec).SelectMany(RoutesOf).Select(RouteClaim.From).ToHashSet();
         foreach (var (index, route) in RoutesOf(present.Find(other => other.Name == spec.Name)).Index())
         {
-            if (IsKept(route) && !claims.Contains(RouteClaim.From(route)) && routes.Find(old => old.Host == route.Host) is { } sibling)
+            var isLacking = IsKept(route) && !route.IsTcp() && !claims.Contains(RouteClaim.From(route));
+            if (isLacking && routes.Find(old => old.Host == route.Host && !old.IsTcp()) is { } sibling)
                 routes.Insert(Math.Min(index, routes.Count), HasMoved(spec, route) ? route with { Port = sibling.Port } : route);
         }
 
