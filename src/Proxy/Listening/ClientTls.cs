@@ -83,7 +83,7 @@ internal sealed class ClientTls : IDuplexPipe, ITlsConnectionFeature, ITlsApplic
 #pragma warning restore CA5398
             }
 
-            await plain.Output.WriteAsync(UnrecognizedName, token);
+            await records.WriteAsync(UnrecognizedName, token);
             throw new AuthenticationException("the server name has no certificate");
         }
     }

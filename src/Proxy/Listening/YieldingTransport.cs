@@ -9,7 +9,7 @@ internal sealed class YieldingTransport(IDuplexPipe transport) : PipeReader, IDu
 
     public PipeReader Input => this;
 
-    public PipeWriter Output { get; } = transport.Output;
+    public PipeWriter Output => transport.Output;
 
     public override ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken = default) =>
         PollingThread.MustYield(GetHashCode()) ? ReadLaterAsync(cancellationToken) : input.ReadAsync(cancellationToken);

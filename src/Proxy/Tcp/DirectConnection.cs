@@ -18,7 +18,6 @@ internal sealed class DirectConnection : ConnectionContext, IDuplexPipe, IConnec
     {
         (LocalEndPoint, RemoteEndPoint) = (socket.LocalEndPoint, socket.RemoteEndPoint);
         (Socket, Input, Transport) = (socket, new SocketReader(socket, buffer), this);
-        Output = PipeWriter.Create(new NetworkStream(socket, ownsSocket: false));
         Features.Set<IConnectionSocketFeature>(this);
     }
 
@@ -26,8 +25,7 @@ internal sealed class DirectConnection : ConnectionContext, IDuplexPipe, IConnec
 
     public PipeReader Input { get; }
 
-    /// <summary>Only an alert before the handshake is written here.</summary>
-    public PipeWriter Output { get; }
+    public PipeWriter Output => throw new NotSupportedException("TLS writes to the socket itself");
 
     public override IDuplexPipe Transport { get; set; }
 

@@ -26,9 +26,11 @@ internal sealed class SocketReader(Socket socket, RelayBuffer buffer) : PipeRead
 
     public override void AdvanceTo(SequencePosition consumed) => AdvanceTo(consumed, consumed);
 
-    /// <summary>The integer of a position in one array is its index.</summary>
-    public override void AdvanceTo(SequencePosition consumed, SequencePosition examined) =>
-        (start, this.examined) = (consumed.GetInteger(), examined.GetInteger());
+    public override void AdvanceTo(SequencePosition consumed, SequencePosition examined)
+    {
+        var unread = Unread.Buffer;
+        (start, this.examined) = (end - (int)unread.Slice(consumed).Length, end - (int)unread.Slice(examined).Length);
+    }
 
     public override void CancelPendingRead() => throw new NotSupportedException("closing the socket ends a read");
 
