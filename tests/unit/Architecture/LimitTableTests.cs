@@ -44,6 +44,7 @@ public sealed partial class LimitTableTests
         ["AutoscaleSignalValidation.MaxWindows", "MetricReader.Timeout"],
         ["AffinityValidation.MaxNames"],
         ["RouteValidation.MaxRoutes", "RouteValidation.MaxTotalLength"],
+        ["TcpRouteChecks.MaxPorts"],
         ["RouteValidation.MaxHeaders", "RouteValidation.MaxListItems", "RouteValidation.MaxTextLength"],
         ["RoutePatterns.MaxPatterns", "RoutePatterns.MaxLength"],
         ["ProxyValidation.MaxTraefikLength"],

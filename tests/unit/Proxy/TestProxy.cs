@@ -158,9 +158,9 @@ internal sealed class TestProxy : IAsyncDisposable
         return new(socket, ownsSocket: true);
     }
 
-    internal async Task<SslStream> HandshakeAsync(string serverName, byte[]? first = null)
+    internal async Task<SslStream> HandshakeAsync(string serverName, byte[]? first = null, int? port = null)
     {
-        var plain = await ConnectAsync(Config.HttpsPort);
+        var plain = await ConnectAsync(port ?? Config.HttpsPort);
         await plain.WriteAsync(first ?? [], Deadline);
         var (tls, settings) = (new SslStream(plain), Handler().SslOptions);
         settings.TargetHost = serverName;

@@ -23,6 +23,17 @@ public sealed class ProxyReportTests
     }
 
     [Fact]
+    public void The_ports_of_TCP_routes_are_admitted_and_a_taken_one_does_not_take_the_node_out()
+    {
+        var status = new ProxyStatus { HttpPort = 80, HttpsPort = 443, TcpPorts = [5671], ClosedTcpPorts = [8883] };
+        Assert.Equal([80, 443, 5671], ProxyConditionPlan.OpenPorts(status));
+        Assert.Equal([8883], ProxyConditionPlan.ClosedPorts(status, new()));
+        var (subject, message) = Assert.Single(ProxyConditionPlan.Plan(status, [(8883, "mosquitto has port 8883")]));
+        Assert.Equal(ProxySubjects.ForPort(new(), 8883), subject);
+        Assert.False(new NodeCondition { Type = ConditionTypes.ProxyFailing, Subject = subject, Message = message }.StopsProxy());
+    }
+
+    [Fact]
     public void Many_problems_are_one_short_condition() => Assert.Equal(
         [(ProxySubjects.Routes, "a; b; c; and 2 more")], ProxyConditionPlan.Plan(new() { Problems = ["a", "b", "c", "d", "e"] }, []));
 

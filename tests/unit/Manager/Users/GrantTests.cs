@@ -199,6 +199,14 @@ public sealed class GrantTests
         "route:registry.example", Service(service: "'Orch':{'Routes':[{'Host':'registry.example','Path':'/v2','Port':80}]}"));
 
     [Fact]
+    public Task A_deployer_cannot_give_a_TCP_route_another_stacks_host() => NeedsAsync(
+        "route:bank.example", Service(service: "'Orch':{'Routes':[{'Host':'bank.example','Protocol':'tcp','Port':80,'Published':8883}]}"));
+
+    [Fact]
+    public Task A_deployer_cannot_give_a_TCP_route_a_port_of_the_hosts() => NeedsAsync(
+        "port:993", Service(service: "'Orch':{'Routes':[{'Host':'shop.example','Protocol':'tcp','Port':143,'Published':993}]}"));
+
+    [Fact]
     public Task A_deployer_cannot_route_a_wildcard() => NeedsAsync(
         "route:*.shop.example", Service(service: "'Orch':{'Routes':[{'Host':'*.shop.example','Port':80}]}"));
 

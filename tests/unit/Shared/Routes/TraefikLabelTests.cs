@@ -129,7 +129,7 @@ public sealed class TraefikLabelTests
     [Theory]
     [InlineData("M.m.inflightreq.amount=9", Using)]
     [InlineData("S.s.loadbalancer.healthcheck.path=/up")]
-    [InlineData("traefik.tcp.routers.db.rule=HostSNI(`*`)")]
+    [InlineData("traefik.udp.routers.dns.entrypoints=dns")]
     public void A_label_that_protects_nothing_is_named_and_the_route_is_served(string label, params string[] more)
     {
         var (routes, problems) = Read([Site, Tls, label, .. more]);

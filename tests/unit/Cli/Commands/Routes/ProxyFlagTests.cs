@@ -62,10 +62,10 @@ public sealed class ProxyFlagTests
     public async Task The_switch_for_Traefik_names_the_labels_that_are_not_understood()
     {
         await using var engine = (await EngineAsync("{}"))
-            .On("GET /services", """[{"ID":"s","Spec":{"Name":"web","Labels":{"traefik.tcp.routers.a.rule":"x"}}}]""");
+            .On("GET /services", """[{"ID":"s","Spec":{"Name":"web","Labels":{"traefik.udp.routers.a.rule":"x"}}}]""");
         Assert.Equal(
             new(0, "Swarm updated.\n",
-                "WARNING: web: label 'traefik.tcp.routers.a.rule': ignored: the proxy forwards only HTTP; publish the port instead\n"),
+                "WARNING: web: label 'traefik.udp.routers.a.rule': ignored: the proxy forwards no UDP; publish the port instead\n"),
             await engine.RunAsync("swarm", "update", "--traefik-labels"));
     }
 

@@ -56,9 +56,9 @@ public sealed class RouteCommandTests
     {
         await using var engine = (await FakeEngine.StartAsync()).On("GET /orch/routes", "[]")
             .On("GET /swarm", """{"ID":"s","Spec":{"Proxy":{"TraefikLabels":true}}}""")
-            .On("GET /services", """[{"ID":"s","Spec":{"Name":"db","Labels":{"traefik.tcp.routers.db.rule":"HostSNI(`*`)"}}}]""");
+            .On("GET /services", """[{"ID":"s","Spec":{"Name":"db","Labels":{"traefik.udp.routers.db.service":"db"}}}]""");
         Assert.Equal(
-            "WARNING: db: label 'traefik.tcp.routers.db.rule': ignored: the proxy forwards only HTTP; publish the port instead\n",
+            "WARNING: db: label 'traefik.udp.routers.db.service': ignored: the proxy forwards no UDP; publish the port instead\n",
             (await engine.RunAsync("route", "ls")).Error);
     }
 

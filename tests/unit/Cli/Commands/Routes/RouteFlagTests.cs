@@ -41,6 +41,16 @@ public sealed class RouteFlagTests
     }
 
     [Fact]
+    public async Task A_TCP_route_stands_beside_the_routes_of_its_host()
+    {
+        await using var engine = await EngineAsync();
+        var spec = await SendAsync(engine, "update", "--route-add", "a.example,protocol=tcp,port=1883,published=8883", "web");
+        Assert.Equal(
+            ["a.example", "a.example/", "a.example/api/", "a.example:8883"],
+            spec.Orch!.Routes.Select(route => $"{RouteClaim.From(route)}"));
+    }
+
+    [Fact]
     public async Task All_mistakes_are_named_at_once_and_nothing_is_sent()
     {
         await using var engine = await EngineAsync();
