@@ -90,6 +90,7 @@ static int Usage()
           placement [ROUNDS]  100,000 tasks onto 1,000 nodes; beside SwarmKit if SWARMKIT_SCHEDULER_TEST names its scheduler's test binary
           proxy [requests] [ROUNDS [SECONDS]]  requests through the proxy on one CPU, also with 10,000 routes, and its memory; beside Traefik, Caddy and nginx if they are on PATH (packages: wrk nginx caddy iproute2 util-linux)
           proxy changes       three hosts with 10,000 routes: time until all serve a new one; "proxy" alone runs both parts
+          proxy tcp [ROUNDS [SECONDS]]  small messages and bytes through a TCP route on one CPU, beside Traefik, which must be on PATH
           rpc [SECONDS]       calls and streams between two members, 1 and 64 at once
           writes [ROUNDS] [--clients 1,64,512] [--sync-delay MS] [--only orch|etcd] [--former BINARY]   writes of 256 bytes through three managers, beside etcd or another release (packages: etcd-server iproute2 util-linux; gcc for --sync-delay)
           lab [ROUNDS]        five hosts: leader cut off, worker cut off, 30 replicas spread; beside recorded figures of Docker Swarm

@@ -78,6 +78,25 @@ internal static class PeerProxies
         ]);
     }
 
+    /// <summary>It ends TLS for the server name <c>localhost</c>, and forwards the bytes to the target port.</summary>
+    internal static BenchServer? TraefikTcp(string folder, int port, int target)
+    {
+        File.WriteAllText(Path.Combine(folder, "tcp.yml"), $$$"""
+            tcp:
+              routers:
+                echo: {rule: "HostSNI(`localhost`)", service: tasks, tls: {}}
+              services:
+                tasks: {loadBalancer: {servers: [{address: "127.0.0.1:{{{target}}}"}]}}
+            tls:
+              certificates: [{certFile: member.pem, keyFile: member-key.pem}]
+            """);
+        return BenchServer.Start("Traefik", port, 0, folder,
+        [
+            "traefik", $"--entrypoints.echo.address=:{port}", "--providers.file.filename=tcp.yml", "--global.checknewversion=false",
+            "--global.sendanonymoususage=false",
+        ]);
+    }
+
     private static BenchServer? StartNginx(string name, int port, int cpu, string folder, string servers)
     {
         var file = Path.Combine(folder, $"{port}.conf");

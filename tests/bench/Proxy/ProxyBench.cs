@@ -23,6 +23,7 @@ internal static class ProxyBench
     internal static async Task<int> RunAsync(string[] arguments) => arguments switch
     {
         ["probe", .. var addresses] => await RouteChangeBench.ProbeAsync(addresses),
+        ["tcp", .. var numbers] => await TcpRouteBench.RunAsync(numbers),
         ["changes"] => await RouteChangeBench.RunAsync(),
         ["requests" or "beside", ..] when !NetworkIsolation.IsInside => await NetworkIsolation.RunAsync(["proxy", .. arguments]),
         ["requests", .. var rest] => await MeasureAsync(Array.ConvertAll(rest, text => int.Parse(text, CultureInfo.InvariantCulture))),
