@@ -51,6 +51,9 @@ internal sealed class ClientTls : IDuplexPipe, ITlsConnectionFeature, ITlsApplic
     /// <inheritdoc cref="RecordStream.IsCut"/>
     internal bool IsCut => records.IsCut;
 
+    /// <inheritdoc cref="RecordStream.HasBacklog"/>
+    internal bool HasBacklog => records.HasBacklog;
+
     public Task<X509Certificate2?> GetClientCertificateAsync(CancellationToken cancellationToken) => Task.FromResult(ClientCertificate);
 
     /// <summary>A name without a certificate fails here, and leaves nothing behind.</summary>

@@ -25,6 +25,9 @@ internal sealed class RecordStream(ConnectionContext connection) : AsyncForwardS
     /// <summary>A write has failed, and has closed the connection.</summary>
     internal bool IsCut { get; private set; }
 
+    /// <summary>At least the bytes of a full record had arrived and were left over at the last read.</summary>
+    internal bool HasBacklog { get; private set; }
+
     public override bool CanRead => true;
 
     public override bool CanWrite => true;
@@ -35,6 +38,7 @@ internal sealed class RecordStream(ConnectionContext connection) : AsyncForwardS
         var received = (await input.ReadAsync(cancellationToken)).Buffer;
         var taken = received.Slice(0, Math.Min(received.Length, buffer.Length));
         var count = (int)taken.Length;
+        HasBacklog = received.Length - count >= FullRecordBytes;
         taken.CopyTo(buffer.Span);
         input.AdvanceTo(taken.End);
         return count;

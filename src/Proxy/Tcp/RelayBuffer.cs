@@ -3,8 +3,8 @@ using System.Buffers;
 namespace Orchestrator.Proxy.Tcp;
 
 /// <summary>
-/// The memory for the reads of one direction. It is large only while reads fill the small one, so the many connections that wait between
-/// small messages hold little.
+/// The memory for the reads of one direction. After a small read the next one waits with a small buffer, which saves it a system call.
+/// After a large one it waits without any, so an idle connection holds little whatever its last message was.
 /// </summary>
 internal sealed class RelayBuffer : IDisposable
 {
@@ -13,22 +13,26 @@ internal sealed class RelayBuffer : IDisposable
 
     private const int LargeBytes = 128 << 10;
 
-    internal byte[] Bytes { get; private set; } = ArrayPool<byte>.Shared.Rent(SmallBytes);
+    private byte[]? bytes;
+
+    /// <summary>The caller has to wait for data with an empty read before it uses <see cref="Bytes"/>.</summary>
+    internal bool IsLarge { get; private set; }
+
+    internal byte[] Bytes => bytes ??= ArrayPool<byte>.Shared.Rent(IsLarge ? LargeBytes : SmallBytes);
 
     /// <summary>Chooses the size for the next read by the last one, whose bytes are lost.</summary>
     internal void Adapt(int lastRead)
     {
-        var wanted = lastRead >= SmallBytes ? LargeBytes : SmallBytes;
-        if (Bytes.Length == wanted)
-            return;
-        ArrayPool<byte>.Shared.Return(Bytes);
-        Bytes = ArrayPool<byte>.Shared.Rent(wanted);
+        if (IsLarge || lastRead >= SmallBytes)
+            Dispose();
+        IsLarge = lastRead >= SmallBytes;
     }
 
     /// <summary>No read may be pending.</summary>
     public void Dispose()
     {
-        ArrayPool<byte>.Shared.Return(Bytes);
-        Bytes = [];
+        if (bytes is not null)
+            ArrayPool<byte>.Shared.Return(bytes);
+        bytes = null;
     }
 }

@@ -20,8 +20,9 @@ internal sealed class SocketReader(Socket socket, RelayBuffer buffer) : PipeRead
 
     public override bool TryRead(out ReadResult result)
     {
-        result = Unread;
-        return examined < end || hasEnded;
+        var hasNews = examined < end || hasEnded;
+        result = hasNews ? Unread : default;
+        return hasNews;
     }
 
     public override void AdvanceTo(SequencePosition consumed) => AdvanceTo(consumed, consumed);
@@ -48,6 +49,8 @@ internal sealed class SocketReader(Socket socket, RelayBuffer buffer) : PipeRead
 
         try
         {
+            if (buffer.IsLarge)
+                await socket.ReceiveAsync(Memory<byte>.Empty, SocketFlags.None, stop);
             var count = await socket.ReceiveAsync(buffer.Bytes.AsMemory(end), SocketFlags.None, stop);
             (end, hasEnded) = (end + count, count == 0);
             return Unread;

@@ -34,7 +34,10 @@ internal sealed class TcpRelay(ClientConnection client, ClientTls tls)
         await uploading;
     }
 
-    /// <summary>One read returns all records that have arrived, so a burst of small messages becomes one write.</summary>
+    /// <summary>
+    /// A read returns the small records that have arrived, or one large record. Further reads join it while they need not wait, so a
+    /// burst becomes one write.
+    /// </summary>
     private async Task UploadAsync(Socket task)
     {
         using var buffer = new RelayBuffer();
@@ -43,11 +46,15 @@ internal sealed class TcpRelay(ClientConnection client, ClientTls tls)
         {
             while (await tls.Stream.ReadAsync(buffer.Bytes) is > 0 and var count)
             {
+                for (var more = count; more > 0 && tls.HasBacklog && count < buffer.Bytes.Length; count += more)
+                    more = await tls.Stream.ReadAsync(buffer.Bytes.AsMemory(count));
                 (isWriting, receivedBytes) = (true, receivedBytes + count);
                 for (var rest = buffer.Bytes.AsMemory(0, count); !rest.IsEmpty;)
                     rest = rest[await task.SendAsync(rest, SocketFlags.None)..];
                 isWriting = false;
                 buffer.Adapt(count);
+                if (buffer.IsLarge)
+                    _ = await tls.Stream.ReadAsync(Memory<byte>.Empty);
             }
 
             task.EndSending();
@@ -73,6 +80,8 @@ internal sealed class TcpRelay(ClientConnection client, ClientTls tls)
                 buffer.Adapt(count);
                 if (PollingThread.MustYield(GetHashCode()))
                     await Task.Yield();
+                if (buffer.IsLarge && !tls.IsCut)
+                    await task.ReceiveAsync(Memory<byte>.Empty, SocketFlags.None);
             }
 
             if (tls.IsCut)
