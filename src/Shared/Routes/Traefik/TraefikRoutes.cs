@@ -37,7 +37,7 @@ internal sealed class TraefikRoutes(TraefikProblems problems, TraefikSupport sup
         if (sections.Count == 0 && !labels.Sections("middlewares").Any() && labels.Sections("services").FirstOrDefault() is { } unused)
             labels.Problems.Add(unused.Labels[0].Key, "not served: the service has no router, and orch has no default rule");
         var made = new TraefikRoutes(labels.Problems, setup.Support);
-        var tcp = TraefikTcpRoutes.Read(labels, setup, spec.Name);
+        var tcp = TraefikTcpRoutes.Read(labels, setup, spec);
         if (!made.TryAdd(routers, tcp) || made.routes.Count + made.withheld.Count > RouteValidation.MaxRoutes
             || made.routes.Sum(RouteText.Length) > RouteValidation.MaxTotalLength)
             return TooLarge($"{RouteValidation.MaxRoutes} routes or {RouteValidation.MaxTotalLength} characters of routes");

@@ -66,6 +66,18 @@ public sealed class TraefikTcpTests
     public void No_router_is_served_while_a_node_lacks_TCP_routes() =>
         Assert.Equal(("", "routers.a.rule"), Read([Rule, Tls, Mqtt, Port], TraefikSupport.Pages));
 
+    [Theory]
+    [InlineData(8883, 0)]
+    [InlineData(1883, 1)]
+    public void A_port_that_the_service_publishes_stays_its_own(int published, int routes)
+    {
+        var spec = RoutedSpecs.Labelled([.. new[] { Rule, Tls, Mqtt, Port }.Select(label => $"traefik.tcp.{label}")]) with
+        {
+            EndpointSpec = new() { Ports = [new() { TargetPort = 1883, PublishedPort = published }] },
+        };
+        Assert.Equal(routes, RouteLabels.Effective(spec, TraefikLabelTests.Config(Options)).Routes.Count);
+    }
+
     [Fact]
     public void A_preview_knows_the_server_names() =>
         Assert.Equal(["a.test"], PreviewRules.ListHosts(RoutedSpecs.Labelled($"traefik.tcp.{Rule} || HostSNI(`*`)")));
