@@ -88,7 +88,7 @@ public static class ClusterCapabilities
     /// <summary>An older manager cannot read such a route, and an older proxy does not serve it.</summary>
     public static ClusterCapability TcpRoutes { get; } = Add(new("a TCP route", Release16, CapabilityScope.AllNodes)
     {
-        StoredProperties = ["Routes[].Published"],
+        StoredProperties = ["Routes[].Published", "Routes[].Protocol=tcp", "ForwardAuth.Protocol=tcp"],
     });
 
     private static ClusterCapability Add(ClusterCapability capability)
