@@ -15,7 +15,7 @@ public static class HistoryLookup
         var host = name.Split('/')[0];
         return from entry in state.RouteIndex.ByHost.GetValueOrDefault(host)?.AsEnumerable() ?? []
                from route in entry.Value
-               where name == host || name == host + (route.Path ?? "/")
-               select (entry.Key, host, route.Path);
+               where name == host || name == host + (route.PathOrPort() ?? "/")
+               select (entry.Key, host, route.PathOrPort());
     }
 }
