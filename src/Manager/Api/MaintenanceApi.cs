@@ -33,7 +33,8 @@ internal sealed class MaintenanceApi(ClusterAccess access)
             return [];
         var routes = state.ServiceIndex.InStack(stack)
             .SelectMany(service => state.RouteIndex.ByService.GetValueOrDefault(service.Id)?.Routes ?? [])
-            .Where(route => route.Redirect is null && !route.IsTcp()).OrderBy(route => route.Path?.Length ?? 0).DistinctBy(route => route.Host);
+            .Where(route => route.Redirect is null && !route.IsTcp())
+            .OrderBy(route => route.Path?.Length ?? 0).DistinctBy(route => route.Host);
         var urls = routes.Select(route => RouteOverviews.Url(state.RouteIndex.Config, route)).Order(StringComparer.Ordinal);
         return [.. urls.Select(url => $"{url}?{StackMaintenance.KeyName}={key}")];
     }

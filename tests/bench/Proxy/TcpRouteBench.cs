@@ -94,7 +94,7 @@ internal static class TcpRouteBench
             }
         }
 
-        Console.WriteLine($"{shape.Name}, medians of {rounds} rounds: echoed messages a second, MB a second each way, µs of CPU a message");
+        Console.WriteLine($"{shape.Name}, medians of {rounds} rounds: echoed messages and MB a second, µs of CPU a message");
         foreach (var ((server, _), own) in proxies.Zip(runs))
         {
             var (rate, cpu) = (BenchReport.Median([.. own.Select(run => run.Rate)]), BenchReport.Median([.. own.Select(run => run.Cpu)]));

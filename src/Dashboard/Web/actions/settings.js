@@ -100,7 +100,8 @@ export const setRoutePort = (service, old) => askToUpdate(service, {
     fields: () => portField('Container port', 'port', old.Port, true),
     same: null, // --route-add replaces a route, and would need all its options
     change: (spec, values) => {
-        const route = spec.Orch?.Routes?.find(one => one.Host === old.Host && pathOrPort(one) === pathOrPort(old) && one.Match === old.Match);
+        const route = spec.Orch?.Routes?.find(one =>
+            one.Host === old.Host && pathOrPort(one) === pathOrPort(old) && one.Match === old.Match);
         if (!route)
             throw new Error('This route is defined by a service label. Change the label instead.');
         route.Port = Number(values.port);

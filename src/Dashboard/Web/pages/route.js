@@ -54,7 +54,8 @@ function certificate(rows) {
 
 // Headers are shown without their values, which may be credentials.
 const options = ({ URL: url, Route: route, Backends: backends = [] }) =>
-    card(isTcp(route) ? `TCP port ${url.split(':').at(-1)}` : `Path ${route.Path ?? '/'}${route.Match === 'exact' ? ' (exact)' : ''}`, null, facts([
+    card(isTcp(route) ? `TCP port ${url.split(':').at(-1)}`
+        : `Path ${route.Path ?? '/'}${route.Match === 'exact' ? ' (exact)' : ''}`, null, facts([
     ['Redirects to', route.Redirect], ['Port', !route.Redirect && (route.Port ?? 'Detected automatically')],
     ['Backends', backends.slice(0, 20).join(', ')], ['Allowed clients', route.Allow?.join(', ') ?? 'All'],
     ['Basic authentication', route.BasicAuth && (route.BasicAuth.Secret ? `Users from the secret ${route.BasicAuth.Secret}` : 'On')],

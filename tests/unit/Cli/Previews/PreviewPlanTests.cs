@@ -96,6 +96,14 @@ public sealed class PreviewPlanTests
     }
 
     [Fact]
+    public void A_TCP_route_shares_productions_port_under_the_previews_host_name()
+    {
+        var route = Convert("services: {web: {image: web, x-orch: {routes: [{host: a.example, protocol: tcp, port: 1, published: 8883}]}}}")
+            .Services[0].Orch!.Routes[0];
+        Assert.Equal(("pr-17.a.example", 8883), (route.Host, route.Published));
+    }
+
+    [Fact]
     public void A_built_image_gets_the_previews_name_in_every_service_that_runs_it()
     {
         var services = Read(Production).Services;

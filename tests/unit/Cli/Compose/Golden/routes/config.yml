@@ -14,6 +14,10 @@ services:
           port: 9090
           protocol: h2c
         - more.example
+        - host: shop.example
+          protocol: tcp
+          port: 1883
+          published: 8883
       canary:
         replicas: 1
         for: "5m"
