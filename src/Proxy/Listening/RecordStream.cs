@@ -22,6 +22,12 @@ internal sealed class RecordStream(ConnectionContext connection) : AsyncForwardS
     private byte[] unsent = [];
     private int written;
 
+    /// <summary>A write has failed, and has closed the connection.</summary>
+    internal bool IsCut { get; private set; }
+
+    /// <summary>At least the bytes of a full record had arrived and were left over at the last read.</summary>
+    internal bool HasBacklog { get; private set; }
+
     public override bool CanRead => true;
 
     public override bool CanWrite => true;
@@ -32,6 +38,7 @@ internal sealed class RecordStream(ConnectionContext connection) : AsyncForwardS
         var received = (await input.ReadAsync(cancellationToken)).Buffer;
         var taken = received.Slice(0, Math.Min(received.Length, buffer.Length));
         var count = (int)taken.Length;
+        HasBacklog = received.Length - count >= FullRecordBytes;
         taken.CopyTo(buffer.Span);
         input.AdvanceTo(taken.End);
         return count;
@@ -76,6 +83,7 @@ internal sealed class RecordStream(ConnectionContext connection) : AsyncForwardS
         }
         catch (Exception cut) when (cut is SocketException or ObjectDisposedException or OperationCanceledException)
         {
+            IsCut = true;
             connection.Abort(new ConnectionAbortedException("a write to the client has failed", cut));
         }
     }
