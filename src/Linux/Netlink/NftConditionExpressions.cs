@@ -40,14 +40,6 @@ public static class NftConditionExpressions
         rule.IptablesMatch("conntrack", info, revision: 3);
     }
 
-    /// <summary>Counts the packets that get this far in the rule.</summary>
-    public static void CountPackets(this NftExpressions rule)
-    {
-        using (rule.Expression("counter"))
-        {
-        }
-    }
-
     private static void LoadOriginal(NftExpressions rule, NftField field)
     {
         switch (field)

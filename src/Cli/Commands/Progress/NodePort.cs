@@ -1,6 +1,7 @@
 using System.Net;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Shared.Networking;
 
 namespace Orchestrator.Cli.Commands.Progress;
 
@@ -15,6 +16,12 @@ internal enum PortReach
 
     /// <summary>It is published on the node's loopback.</summary>
     Local,
+
+    /// <summary>It is a database's, and admits only private addresses by default.</summary>
+    Private,
+
+    /// <summary>It has an <c>allow</c>.</summary>
+    Allowed,
 
     /// <summary>The node's firewall denies it, except to some clients.</summary>
     Limited,
@@ -38,9 +45,11 @@ internal sealed record NodePort(Node? Node, PortConfig Stated)
             if (IPAddress.TryParse(Port.HostIp, out var address) && IPAddress.IsLoopback(address))
                 return PortReach.Local;
             var denials = (Node?.Description?.DeniedPorts ?? []).Where(denied => denied.Contains(Port)).ToList();
-            return denials.Count == 0 ? PortReach.Open
-                : denials.TrueForAll(denied => denied.HasExceptions) ? PortReach.Limited
-                : PortReach.Denied;
+            if (denials.Exists(denied => !denied.HasExceptions))
+                return PortReach.Denied;
+            if (Stated.Allow.Count > 0)
+                return AllowedClients.HasDefault(Stated) ? PortReach.Private : PortReach.Allowed;
+            return denials.Count == 0 ? PortReach.Open : PortReach.Limited;
         }
     }
 }

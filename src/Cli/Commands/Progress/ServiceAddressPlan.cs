@@ -33,7 +33,7 @@ internal static class ServiceAddressPlan
         ];
         var byId = nodes.ToDictionary(n => n.Id);
         var own = running.OrderBy(t => t.Slot).SelectMany(t => (t.Status.PortStatus?.Ports ?? []).Where(p => IsOpen(t, p))
-            .Select(p => new NodePort(byId.GetValueOrDefault(t.NodeId), p))).ToList();
+            .Select(p => new NodePort(byId.GetValueOrDefault(t.NodeId), WithRule(service, p)))).ToList();
         foreach (var line in DescribeReach(name, mesh, ports => Scope(ports, ready)).Concat(DescribeReach(name, own, _ => "")))
             yield return line;
         if (mesh.Concat(own).Where(one => one.Reach == PortReach.Local).Select(one => one.Port).ToList() is [_, ..] local)
@@ -66,9 +66,16 @@ internal static class ServiceAddressPlan
         {
             PortReach.Open => $"{name} answers at {addresses}",
             PortReach.Limited => $"{name} answers only the clients that the node's firewall admits, at {addresses}",
+            PortReach.Allowed => $"{name} answers only the clients that \"allow\" names, at {addresses}",
+            PortReach.Private => $"{name} answers only private addresses, at {addresses}. To open a database's port to others, "
+                + $"give it \"allow\", or publish it as 0.0.0.0:{same.First().Port.PublishedPort}:{same.First().Port.TargetPort}",
             PortReach.Denied => $"{name} is closed by a rule of the node's firewall at {addresses}",
             _ => throw new UnreachableException(),
         };
+
+    /// <summary>A task's own ports do not have their rules.</summary>
+    private static PortConfig WithRule(Service service, PortConfig port) =>
+        port with { Allow = service.Spec.EndpointSpec?.Ports.FirstOrDefault(port.ConflictsWith)?.Allow ?? [] };
 
     private static string Scope(List<NodePort> mesh, List<Node> ready)
     {

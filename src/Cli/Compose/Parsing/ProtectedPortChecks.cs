@@ -3,6 +3,7 @@ using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Cli.Compose.Values;
 using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Networking;
 using Orchestrator.Shared.Routes;
 using Orchestrator.Shared.Routes.Traefik;
 
@@ -62,7 +63,11 @@ internal static class ProtectedPortChecks
             where !HasAddress(text)
             let parsed = PortSpecs.Parse(text)
             from port in parsed.Error is null ? parsed.Value : []
+            where !service.Ports.Any(own => IsSame(own, port) && AllowedClients.IsStated(own))
             select (entry.At, port);
+
+        static bool IsSame(PortConfig a, PortConfig b) =>
+            (a.PublishedPort, a.TargetPort, a.Protocol) == (b.PublishedPort, b.TargetPort, b.Protocol);
     }
 
     private static string ToShortForm(ComposeNode entry) => entry switch
@@ -79,7 +84,7 @@ internal static class ProtectedPortChecks
     {
         var ports = FormattableString.Invariant($"{(port.PublishedPort == 0 ? "" : port.PublishedPort)}:{port.TargetPort}");
         return $"clients of the published port {ports.TrimStart(':')} would bypass the protection of the route {route.Host}{route.Path}. "
-            + "Remove the port, with \"ports: !reset []\" in an override file, or write its address: "
+            + "Remove the port, with \"ports: !reset []\" in an override file, give it \"x-orch.allow\", or write its address: "
             + $"127.0.0.1:{ports} for the nodes only, or 0.0.0.0:{ports} for everyone"
             + (route.Port is null ? ". If the route leads to another port, give it 'port'" : "");
     }

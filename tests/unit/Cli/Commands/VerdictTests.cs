@@ -64,6 +64,13 @@ public sealed class VerdictTests
     }
 
     [Theory]
+    [InlineData(80, "203.0.113.7", "Allowed")]
+    [InlineData(80, "private", "Allowed")]
+    [InlineData(5432, "private", "Private")]
+    public void A_port_with_a_rule_is_not_said_to_answer_all(int target, string allow, string reach) =>
+        Assert.Equal(reach, $"{new NodePort(Free, Http with { TargetPort = target, Allow = [allow] }).Reach}");
+
+    [Theory]
     [InlineData("192.0.2.7", "web answers at 192.0.2.7:8090")]
     [InlineData("127.0.0.1", "web answers at 127.0.0.1:8090 only on the nodes themselves. From another machine: orch forward 8090:web:80")]
     public void A_port_without_an_address_answers_at_the_one_that_the_daemon_gives_it(string address, string line) => Assert.Equal(

@@ -96,7 +96,7 @@ internal sealed class DenialRules
             foreach (var condition in rule.Conditions)
                 expressions.OriginalMatches(condition);
             if (rule.Verdict == NftVerdict.Drop)
-                expressions.CountPackets();
+                expressions.Count();
             if (below is null)
                 expressions.Verdict(rule.Verdict);
             else

@@ -30,6 +30,7 @@ public sealed class ProtectedPortTests
     [Theory]
     [InlineData("'127.0.0.1:8080:80', '0.0.0.0:8081:80', '[::]:8082:80', '192.0.2.7::80'", Allowed)]
     [InlineData("{target: 80, published: 8080, host_ip: 0.0.0.0}", Allowed)]
+    [InlineData("{target: 80, published: 8080, x-orch: {allow: [private]}}", Allowed)]
     [InlineData("'2222:22', '8080:80/udp', {target: 80, published: 8081, protocol: udp}", Allowed)]
     [InlineData("'2222:22', '25:25'", WithoutPort)]
     [InlineData("'8080:80'", "x-orch: {routes: [shop.example]}")]
