@@ -16,12 +16,12 @@ internal static class ReleaseAdmission
         var reason = command switch
         {
             JoinNode { Node: { Spec.Role: NodeRole.Manager, Description: { } about } } => RefuseNode(about) ?? RefuseManager(state, about),
-            JoinNode { Node.Description: { } about } join => RefuseNode(about) ?? TcpRouteAdmission.RefuseNode(state, join.Node),
+            JoinNode { Node.Description: { } about } join =>
+                RefuseNode(about) ?? TcpRouteAdmission.RefuseNode(state, join.Node) ?? AccessAdmission.RefuseNode(state, join.Node),
             UpdateNode { Spec.Role: NodeRole.Manager } update when !state.NodeIndex.Managers.ContainsKey(update.Id) =>
                 state.Nodes.GetValueOrDefault(update.Id)?.Description is { } about ? RefuseManager(state, about) : null,
             _ => null,
         };
-        reason ??= command is JoinNode { Node.Description: not null } join ? AccessAdmission.RefuseNode(state, join.Node) : null;
         return reason is null ? null : new(RefusalKind.Invalid, [new("", reason)]);
     }
 
