@@ -32,7 +32,6 @@ internal sealed class PreviewPlan(PreviewNames names, TimeSpan lifetime)
         var addresses = new PreviewAddressPlan(names, file);
         var services = new PreviewRoutePlan(names, file, changes).Plan()
             .ConvertAll(service => addresses.Plan(WithOwnMounts(Plan(service), paths), changes));
-        ListBuildArguments(file);
         return file with
         {
             IsProtected = false, Paths = paths, Services = WithOwnImages(services),
@@ -41,17 +40,6 @@ internal sealed class PreviewPlan(PreviewNames names, TimeSpan lifetime)
             Configs = [.. file.Configs.Select(config => Plan(config, "config"))],
             ExpireAfter = lifetime, PreviewChanges = changes.Describe(names.Stack),
         };
-    }
-
-    /// <summary>The routes' plan lists the variables with production's host names, so it gets the arguments as variables.</summary>
-    private void ListBuildArguments(ComposeFile file)
-    {
-        var services = file.Services.Select(service => service with
-        {
-            Environment = (service.Build?.Args.ToList() ?? [])
-                .ToDictionary(one => PreviewAddressPlan.DescribeArgument(one.Key), string? (one) => one.Value, StringComparer.Ordinal),
-        });
-        new PreviewRoutePlan(names, file with { Services = [.. services] }, changes).Plan();
     }
 
     private ComposeService Plan(ComposeService service)

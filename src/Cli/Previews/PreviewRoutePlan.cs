@@ -28,7 +28,9 @@ internal sealed partial class PreviewRoutePlan(PreviewNames names, ComposeFile f
                 changes.Rename(host, own);
         }
 
-        var variables = file.Services.SelectMany(service => service.Environment);
+        var arguments = file.Services.SelectMany(service => service.Build?.Args.ToList() ?? [])
+            .Select(one => KeyValuePair.Create<string, string?>(PreviewAddressPlan.DescribeArgument(one.Key), one.Value));
+        var variables = file.Services.SelectMany(service => service.Environment).Concat(arguments);
         foreach (var (name, _) in variables.Where(variable => variable.Value is { } value && Rename(value) != value))
             changes.AddVariable(name);
         return

@@ -59,7 +59,6 @@ internal static class OneOffPlan
             {
                 Task = task with { NodeId = node.Id }, ServiceLabels = service.Spec.Labels,
                 IsPreview = StackLifetime.IsOfPreview(state, service.Spec.Labels),
-                ClosesMetadata = AccessTablePlan.ClosesMetadata(state, service),
             },
             Secrets = FindPayloads(state, container.Secrets.Select(reference => reference.SecretId)),
             Configs = FindPayloads(state, container.Configs.Select(reference => reference.ConfigId)),

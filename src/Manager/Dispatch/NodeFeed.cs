@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
-using Orchestrator.Manager.Access.State;
 using Orchestrator.Manager.Dispatch.Endpoints;
 using Orchestrator.Manager.Previews.State;
 using Orchestrator.Manager.ProjectFiles.State;
@@ -204,7 +203,6 @@ internal sealed class NodeFeed(DispatchState dispatch, NodeEntry node, string se
         ContainerNames = ComposeContainerNames.List(state, task),
         NamesImageVolumes = StoredMounts.HasUnreadImage(state, state.Services.GetValueOrDefault(task.ServiceId)?.Spec),
         IsPreview = StackLifetime.IsOfPreview(state, state.Services.GetValueOrDefault(task.ServiceId)?.Spec.Labels),
-        ClosesMetadata = AccessTablePlan.ClosesMetadata(state, state.Services.GetValueOrDefault(task.ServiceId)),
         RoutePorts = dispatch.Map.FindEndpoints(task.ServiceId)?.Rule?.PortsOf(task),
         ServiceLabels = state.Services.GetValueOrDefault(task.ServiceId)?.Spec.Labels!,
     };

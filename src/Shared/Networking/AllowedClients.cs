@@ -40,6 +40,5 @@ public static class AllowedClients
     public static IEnumerable<IPNetwork> ListRanges(IEnumerable<string> entries) => entries.SelectMany(entry =>
         entry == Private ? AddressScope.PrivateRanges : AddressText.TryReadRange(entry, out var range) ? [range] : []);
 
-    public static bool AdmitsContainers(IEnumerable<string> entries) =>
-        entries.Any(entry => entry == Private || entry.EndsWith("/0", StringComparison.Ordinal));
+    public static bool AdmitsAll(IEnumerable<string> entries) => entries.Any(entry => entry.EndsWith("/0", StringComparison.Ordinal));
 }

@@ -18,7 +18,10 @@ public sealed record AccessTable
     /// <summary>The TCP ports of the proxy, which are open to previews.</summary>
     public IReadOnlyList<int> RoutePorts { get; init => field = value ?? []; } = [];
 
-    [JsonIgnore] public bool IsEmpty => Services.Count + Members.Count + Nodes.Count + RoutePorts.Count == 0;
+    /// <summary>The stacks whose containers must not reach a cloud's metadata service.</summary>
+    public IReadOnlyList<string> ConfinedStacks { get; init => field = value ?? []; } = [];
+
+    [JsonIgnore] public bool IsEmpty => Services.Count + Members.Count + Nodes.Count + RoutePorts.Count + ConfinedStacks.Count == 0;
 }
 
 /// <summary>A service that has <c>allow</c>, itself or on a port.</summary>
@@ -53,7 +56,7 @@ public sealed record AccessChanges
 {
     public AccessTable Removed { get; init => field = value ?? AccessTable.Empty; } = AccessTable.Empty;
 
-    /// <summary>Its <see cref="AccessTable.RoutePorts"/> are complete.</summary>
+    /// <summary>Its <see cref="AccessTable.RoutePorts"/> and <see cref="AccessTable.ConfinedStacks"/> are complete.</summary>
     public AccessTable Added { get; init => field = value ?? AccessTable.Empty; } = AccessTable.Empty;
 
     public AccessTable ApplyTo(AccessTable table) => Added with

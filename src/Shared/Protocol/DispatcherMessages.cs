@@ -180,9 +180,6 @@ public sealed record TaskAssignment
     /// <summary>The task gives way first when its node lacks memory or disk space.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsPreview { get; init; }
 
-    /// <summary>The task must not reach a cloud's metadata service.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool ClosesMetadata { get; init; }
-
     /// <summary>Null unless a route leads to the task.</summary>
     public RoutePorts? RoutePorts { get; init; }
 

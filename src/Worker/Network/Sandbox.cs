@@ -51,7 +51,7 @@ public sealed record SandboxRequest
     /// <summary>The container belongs to a preview or its build. On the nodes it reaches only routes, and ports that allow it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsPreview { get; init; }
 
-    /// <summary>The container must not reach a cloud's metadata service.</summary>
+    /// <summary>The container must not reach a cloud's metadata service, whatever the rules of its stack are.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool ClosesMetadata { get; init; }
 
     public ImmutableArray<OwnName> OwnNames { get => field.IsDefault ? [] : field; init; } = [];

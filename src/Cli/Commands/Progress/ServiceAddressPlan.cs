@@ -67,8 +67,7 @@ internal static class ServiceAddressPlan
             PortReach.Open => $"{name} answers at {addresses}",
             PortReach.Limited => $"{name} answers only the clients that the node's firewall admits, at {addresses}",
             PortReach.Allowed => $"{name} answers only the clients that \"allow\" names, at {addresses}",
-            PortReach.Private => $"{name} answers only private addresses, at {addresses}. To open a database's port to others, "
-                + $"give it \"allow\", or publish it as 0.0.0.0:{same.First().Port.PublishedPort}:{same.First().Port.TargetPort}",
+            PortReach.Private => $"{name} answers only private addresses, at {addresses}",
             PortReach.Denied => $"{name} is closed by a rule of the node's firewall at {addresses}",
             _ => throw new UnreachableException(),
         };

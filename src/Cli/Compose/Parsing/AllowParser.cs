@@ -57,33 +57,18 @@ internal static class AllowParser
         {
             if (!keys.Contains(name) && name.AsSpan().IndexOfAny('_', '*') < 0)
             {
-                problems.Add(at, $"{subject} names '{name}', which the file does not declare{problems.Suggest(name, keys)}. "
-                    + "Write another stack's service as STACK_SERVICE");
+                problems.Add(at, $"{subject} names '{name}', which is neither a service of the file nor another stack's as STACK_SERVICE"
+                    + problems.Suggest(name, keys));
             }
         }
 
-        var resolved = services.Select(service => service.Allow is { } allow ? service with { Allow = WithKeys(allow, service) } : service)
-            .ToList();
-        WarnOfDependents(resolved, problems);
-        return resolved;
+        return [.. services.Select(service => service.Allow is { } allow ? service with { Allow = WithKeys(allow, service) } : service)];
 
         // The job of a pre_start hook has the rights of its service.
         ComposeAllow WithKeys(ComposeAllow allow, ComposeService service)
         {
             var named = allow.Entries.Select(entry => entry.Service).Where(keys.Contains).ToList();
             return allow with { Keys = [.. named, .. named.Append(service.Name).SelectMany(key => hooks[key])] };
-        }
-    }
-
-    /// <summary>A service usually connects to those that it waits for, and a refused connection only hangs.</summary>
-    private static void WarnOfDependents(List<ComposeService> services, ProblemList problems)
-    {
-        var closed = services.Where(service => service.Allow?.Entries.All(entry => !entry.Service.EndsWith('*')) == true)
-            .Where(service => !service.Mode.IsJob).ToDictionary(service => service.Name, service => service.Allow!.Keys);
-        foreach (var service in services.Where(service => service.HookOf is null))
-        {
-            foreach (var needed in service.DependsOn.Where(one => closed.GetValueOrDefault(one.Service)?.Contains(service.Name) == false))
-                problems.Warn($"{service.Name} depends on {needed.Service}, whose \"allow\" does not name it, so it cannot connect there.");
         }
     }
 

@@ -30,6 +30,8 @@ internal sealed class AccessDirectory
         if (Rows.Services != former.Services || state.Attachments != before.Attachments)
             FollowOneOffs(state);
         FollowNodes(before, state);
+        if (state.Users != before.Users || state.Lifetimes != before.Lifetimes)
+            Rows = Rows with { ConfinedStacks = AccessTablePlan.ListConfinedStacks(state) };
         return Rows.CompareWith(former) is not null;
     }
 

@@ -18,6 +18,8 @@ internal sealed record AccessRows(
     BTreeMap<ServiceId, ServiceAccess> Services, BTreeMap<MemberRow, int> Members, BTreeMap<NodeId, AddressesOfNode> Nodes,
     IReadOnlyList<int> RoutePorts)
 {
+    internal IReadOnlyList<string> ConfinedStacks { get; init; } = [];
+
     internal static AccessRows Empty { get; } =
         new(BTreeMap<ServiceId, ServiceAccess>.Empty, BTreeMap<MemberRow, int>.Empty, BTreeMap<NodeId, AddressesOfNode>.Empty, []);
 
@@ -29,7 +31,8 @@ internal sealed record AccessRows(
         var (services, nodes) = (Services.ChangesSince(earlier.Services).ToList(), Nodes.ChangesSince(earlier.Nodes).ToList());
         var members = Members.ChangesSince(earlier.Members).Where(row => row.Before == 0 || row.After == 0)
             .ToLookup(row => row.After != 0, row => new MemberAddress(row.Key.Address, row.Key.Network, row.Key.Service));
-        if (services.Count + nodes.Count + members.Count == 0 && RoutePorts.SequenceEqual(earlier.RoutePorts))
+        var hasSameLists = RoutePorts.SequenceEqual(earlier.RoutePorts) && ConfinedStacks.SequenceEqual(earlier.ConfinedStacks);
+        if (services.Count + nodes.Count + members.Count == 0 && hasSameLists)
             return null;
         return new()
         {
@@ -44,7 +47,7 @@ internal sealed record AccessRows(
                 Services = [.. services.Select(one => one.After).OfType<ServiceAccess>()],
                 Members = [.. members[true]],
                 Nodes = [.. nodes.Select(one => one.After).OfType<AddressesOfNode>()],
-                RoutePorts = RoutePorts,
+                RoutePorts = RoutePorts, ConfinedStacks = ConfinedStacks,
             },
         };
     }

@@ -73,15 +73,18 @@ internal static class AccessTablePlan
     /// <summary>
     /// Whoever may deploy a stack can run programs in it, so each of its deployers needs the grant. A preview needs one such deployer.
     /// </summary>
-    internal static bool ClosesMetadata(ClusterState state, Service? service)
+    internal static List<string> ListConfinedStacks(ClusterState state)
     {
-        if (service is null)
-            return false;
-        var deployers = state.Users.Values.Select(stored => stored.User.Spec)
-            .Where(user => user.Role == UserRole.Deployer && PatternRights.WithPreviews(user, state).Owns(service.Spec.Labels)).ToList();
-        return deployers.Count == 0
-            ? StackLifetime.IsOfPreview(state, service.Spec.Labels)
-            : !deployers.TrueForAll(user => UserGrants.Allow(user, UserGrants.Metadata));
+        var deployers = state.Users.Values.Select(stored => stored.User.Spec).Where(user => user.Role == UserRole.Deployer)
+            .Select(user => PatternRights.WithPreviews(user, state)).ToList();
+        return
+        [
+            .. from stack in deployers.SelectMany(user => user.Stacks).Union(state.Lifetimes.Keys).Order(StringComparer.Ordinal)
+               let own = deployers.FindAll(user => user.HasStack(stack))
+               let isGranted = own.TrueForAll(user => UserGrants.Allow(user, UserGrants.Metadata))
+               where own.Count == 0 ? StackLifetime.IsPreview(state, stack) : !isGranted
+               select stack,
+        ];
     }
 
     /// <summary>The spec comes first: the allocator copies a new rule to the endpoint only in its next turn.</summary>

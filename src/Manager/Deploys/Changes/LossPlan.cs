@@ -22,7 +22,7 @@ internal sealed class LossPlan(ClusterState before, ClusterState after, Command 
     internal IEnumerable<ClusterProblem> List() =>
     [
         .. IsRemoval ? [] : volumes.List(), .. RouteLossPlan.List(before, after), .. ListReplicas(),
-        .. command is UpdateService && !IsOfFile && !IsRollback ? [] : AccessChangePlan.ListLosses(before, after),
+        .. AccessChangePlan.ListLosses(before, after),
         .. command is DeployStack or RestoreStack ? RouteLossPlan.ListHosts(before, after) : [],
         .. IsRollback ? new DowngradePlan(before, after).ListLosses() : [],
         .. command is DeployStack deploy ? RegroupingPlan.List(before, after, deploy.Name) : new BackupGapPlan(before, after).List(),

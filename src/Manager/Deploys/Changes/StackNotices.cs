@@ -19,7 +19,7 @@ internal static class StackNotices
             ? ListKept(before, remove.Name).Concat(ListSharedNetworks(after, remove.Name))
             : ListStopped(before, after).Concat(ListStarted(before, after)).Concat(ListReplacedNetworks(before, after))
                 .Concat(ListSkippedMigrations(before, after, command))
-                .Concat(ListTakenNames(after, command)).Concat(AccessChangePlan.ListUnknownNames(before, after));
+                .Concat(ListTakenNames(after, command)).Concat(AccessChangePlan.ListNotices(before, after));
 
     private static IEnumerable<string> ListTakenNames(ClusterState after, Command command) =>
         command is DeployStack deploy ? ComposeContainerNames.DescribeTaken(after, deploy.Name) : [];

@@ -171,8 +171,8 @@ internal static class TaskContainerPlan
         };
         if (assignment.IsPreview)
             labels[TaskLabels.Preview] = task.Id.Value;
-        if (assignment.ClosesMetadata)
-            labels[TaskLabels.NoMetadata] = task.Id.Value;
+        if (assignment.ServiceLabels.TryGetValue(StackSpec.NamespaceLabel, out var stack))
+            labels.TryAdd(StackSpec.NamespaceLabel, stack); // the packet rules of a stack find its containers by this
         if (task.JobIteration is { } iteration)
             labels[TaskLabels.JobIteration] = iteration.Index.ToString(CultureInfo.InvariantCulture);
         if (task.EarlierFailures is { } failures)

@@ -21,8 +21,6 @@ internal static class OneOffContainerPlan
             labels[StackSpec.NamespaceLabel] = stack;
         if (order.Assignment.IsPreview)
             labels[TaskLabels.Preview] = order.Name;
-        if (order.Assignment.ClosesMetadata)
-            labels[TaskLabels.NoMetadata] = order.Name;
         return task with
         {
             Labels = labels,

@@ -25,19 +25,12 @@ internal static class TaskLabels
     /// <summary>orch's own, in a preview. Its value is the task's id or the one-off command's name, for the same reason.</summary>
     internal const string Preview = "orch.preview";
 
-    /// <summary>orch's own, on a container that must not reach a cloud's metadata service. It has the same value.</summary>
-    internal const string NoMetadata = "orch.no-metadata";
-
-    internal static bool IsPreview(StoredContainer container) => IsMarked(container, Preview);
-
-    internal static bool ClosesMetadata(StoredContainer container) => IsMarked(container, NoMetadata);
+    internal static bool IsPreview(StoredContainer container) =>
+        container.Config.Labels.TryGetValue(Preview, out var owner)
+        && (owner == container.Name || owner == container.Config.Labels.GetValueOrDefault(TaskId));
 
     /// <summary>It compares the name, because an image that was committed from a task's container passes the labels on.</summary>
     internal static bool IsTask(StoredContainer container) => container.Config.Labels.GetValueOrDefault(TaskName) == container.Name;
 
     internal static bool IsOneOff(StoredContainer container) => container.Config.Labels.GetValueOrDefault(OneOff) == container.Name;
-
-    private static bool IsMarked(StoredContainer container, string label) =>
-        container.Config.Labels.TryGetValue(label, out var owner)
-        && (owner == container.Name || owner == container.Config.Labels.GetValueOrDefault(TaskId));
 }

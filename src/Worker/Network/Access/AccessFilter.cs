@@ -90,7 +90,7 @@ internal sealed class AccessFilter(LinkNames names, NetlinkSocket netfilter, Net
         ThrowIfFailed();
     }
 
-    private static bool IsConfined(SandboxRequest container) => container.IsPreview || container.ClosesMetadata;
+    private bool IsConfined(SandboxRequest container) => container.IsPreview || Policy.ClosesMetadata(container);
 
     private void ThrowIfFailed()
     {

@@ -35,10 +35,12 @@ internal sealed record PortRule(ServiceAccess Service, PortConfig Config, IPAddr
 
     internal bool IsHostMode => Config.PublishMode == "host";
 
-    internal bool AdmitsContainers => Config.Allow.Count == 0 || AllowedClients.AdmitsContainers(Config.Allow);
+    /// <summary>A database's default must not admit the containers that its service refuses.</summary>
+    internal bool AdmitsAllContainers =>
+        Config.Allow.Count == 0 || AllowedClients.AdmitsAll(Config.Allow) || (IsPrivate && Service.Allow.Count == 0);
 
-    /// <summary>Nodes may have public addresses, and their containers connect from these.</summary>
-    internal bool AdmitsNodes => Config.Allow.Contains(AllowedClients.Private);
+    /// <summary>It admits the service's clients, and the nodes: these may have public addresses, from which containers connect.</summary>
+    internal bool IsPrivate => Config.Allow.Contains(AllowedClients.Private);
 
     internal AccessRule Rule { get; } = new(
         Service.Name, $"{(HostIp is null ? "" : $"{HostIp}:")}{Config.PublishedPort}/{Config.Protocol}",
@@ -50,11 +52,13 @@ internal sealed class AccessPolicy
 {
     private readonly Dictionary<ServiceId, ServiceAccess> closed;
     private readonly Dictionary<IPAddress, ServiceId> owners = [];
+    private readonly HashSet<string> confinedStacks;
     private readonly Dictionary<NodeId, ImmutableArray<IPAddress>> nodes;
 
     internal AccessPolicy(AccessTable table)
     {
         Table = table;
+        confinedStacks = [.. table.ConfinedStacks];
         closed = table.Services.Where(service => service.Allow.Count > 0).ToDictionary(service => service.Id);
         nodes = table.Nodes.ToDictionary(node => node.Id, node => Read(node.Addresses));
         NodeAddresses = [.. nodes.Values.SelectMany(addresses => addresses)];
@@ -85,6 +89,9 @@ internal sealed class AccessPolicy
     internal ServiceAccess? FindRefusing(IPAddress source, IPAddress destination) =>
         FindClosed(destination) is { } service && !IsClient(source, service) ? service : null;
 
+    internal bool ClosesMetadata(SandboxRequest container) =>
+        container.ClosesMetadata || (container.Stack is { } stack && confinedStacks.Contains(stack));
+
     internal bool IsClient(IPAddress address, ServiceAccess service) =>
         owners.TryGetValue(address, out var owner) && service.Clients.Contains(owner);
 
@@ -93,9 +100,12 @@ internal sealed class AccessPolicy
         : port.IsHostMode ? port.Service.Nodes.Append(new("")).SelectMany(node => nodes.GetValueOrDefault(node, []))
         : NodeAddresses;
 
+    internal bool AdmitsContainer(PortRule port, IPAddress source) =>
+        port.AdmitsAllContainers || (port.IsPrivate && IsClient(source, port.Service));
+
     /// <summary>For a client that is not a container of the asked host.</summary>
     internal bool Admits(PortRule port, IPAddress client) => port.Config.Allow.Count == 0
-        || (port.AdmitsNodes && NodeAddresses.Contains(client))
+        || (port.IsPrivate && NodeAddresses.Contains(client))
         || AllowedClients.ListRanges(port.Config.Allow).Any(r => r.Contains(client));
 
     /// <summary>Whether some service has lost a right that it has in the earlier policy.</summary>

@@ -13,10 +13,11 @@ internal sealed class AccessVerdictPlan(AccessInputs host, IReadOnlyList<(Access
     internal ProbeFault? AsSender(SandboxFile sender, IPAddress source, ProbeFlow flow, bool isLocal)
     {
         var destination = IPAddress.Parse(flow.Address);
-        if (sender.Request.ClosesMetadata && host.MetadataAddresses.Contains(destination) && flow.Port != BridgeAccessRules.DnsPort)
+        var isMetadata = host.MetadataAddresses.Contains(destination) && flow.Port != BridgeAccessRules.DnsPort;
+        if (isMetadata && host.Policy.ClosesMetadata(sender.Request))
         {
             return Refuse(AccessRule.Metadata, $"{destination} is a cloud's metadata service, which is closed to deployers and previews",
-                "give each deployer of the stack the grant with \"orch user update NAME --grant-add metadata\", and replace the tasks");
+                "give each deployer of the stack the grant with \"orch user update NAME --grant-add metadata\"");
         }
 
         if (host.Policy.FindRefusing(source, destination) is { } service)
@@ -31,13 +32,16 @@ internal sealed class AccessVerdictPlan(AccessInputs host, IReadOnlyList<(Access
         if (sender.Request.IsPreview && !isRoute && !ports.Exists(port => host.Policy.IsClient(source, port.Rule.Service)))
         {
             return Refuse(AccessRule.Preview, $"{destination} is a node, where a preview reaches only routes",
-                "use the preview's own service by its name, or name the preview in \"x-orch.allow\" of the service that publishes the port");
+                "use the preview's own service by its name. If another stack publishes the port, give that service \"x-orch.allow\" "
+                + "with the preview, as in \"pr-*\", and with all its other clients");
         }
 
         var closed = ports.Where(port => isLocal ? port.IsHere : host.Policy.AddressesOf(port.Rule).Contains(destination))
-            .Select(port => port.Rule).FirstOrDefault(port => !port.AdmitsContainers);
-        return closed is null ? null : Refuse(closed.Rule, $"{Describe(closed)}, and no containers",
-            $"connect to {closed.Service.Name} by its name on a shared network, or add \"private\" to the port's \"x-orch.allow\"");
+            .Select(port => port.Rule).FirstOrDefault(port => !host.Policy.AdmitsContainer(port, source));
+        if (closed is null or { IsPrivate: true })
+            return closed is null ? null : Refuse(closed.Service, closed.Rule);
+        var byName = sender.Request.IsPreview ? "" : $"connect to {closed.Service.Name} by its name on a shared network, or ";
+        return Refuse(closed.Rule, $"{Describe(closed)}, and no containers", $"{byName}add \"private\" to the port's \"x-orch.allow\"");
     }
 
     /// <summary>For a frame from another container on the receiver's network.</summary>
@@ -59,8 +63,8 @@ internal sealed class AccessVerdictPlan(AccessInputs host, IReadOnlyList<(Access
     private static string List(IReadOnlyList<string> entries) =>
         entries.Count <= 8 ? string.Join(", ", entries) : $"{string.Join(", ", entries.Take(8))} and {entries.Count - 8} more";
 
-    private ProbeFault Refuse(ServiceAccess service) => Refuse(
-        AccessRule.From(service), $"the \"allow\" of service {service.Name} admits only {List(service.Allow)}",
+    private ProbeFault Refuse(ServiceAccess service, AccessRule? counted = null) => Refuse(
+        counted ?? AccessRule.From(service), $"the \"allow\" of service {service.Name} admits only {List(service.Allow)}",
         $"add the source's service to \"x-orch.allow\" of {service.Name}, and deploy its stack");
 
     private ProbeFault Refuse(AccessRule rule, string text, string fix)

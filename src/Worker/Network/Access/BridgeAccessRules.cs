@@ -48,7 +48,7 @@ internal sealed class BridgeAccessRules
         var members = host.Policy.Members.Where(member => networks.Contains(member.Network)).ToList();
         var targets = ListTargets(host, members);
         var guarded = targets.Select(target => target.Network).ToHashSet();
-        var confined = host.Links.FindAll(link => link.Container.Request.ClosesMetadata);
+        var confined = host.Links.FindAll(link => host.Policy.ClosesMetadata(link.Container.Request));
         var checkedLinks = host.Links.FindAll(link => link.Container.Request.IsPreview || guarded.Contains(link.Endpoint.NetworkId));
         if (confined.Count > 0)
             CloseMetadata(confined, host.MetadataAddresses);

@@ -104,26 +104,34 @@ internal sealed class PortAccessRules
             ? nodes
             : Fill(new($"{refuse}-at", family, DestinationAddress), host.Policy.AddressesOf(port));
         var only = port.HostIp ?? (found.IsHere ? host.DefaultAddress : null);
-        var version = $"{found.IsHere} {port.AdmitsContainers} {port.AdmitsNodes} {string.Join(' ', ranges.Select(one => one.Bits))}";
+        var clients = port is { IsPrivate: true, AdmitsAllContainers: false }
+            ? Fill(new($"{refuse}-clients", family, SourceAddress), ListClients(port))
+            : null;
+        var version = $"{found.IsHere} {port.AdmitsAllContainers} {port.IsPrivate} {string.Join(' ', ranges.Select(one => one.Bits))}";
         table.Declare(port.Rule, Reset);
         table.Declare($"admit-{refuse}", version, chain =>
         {
-            if (port.AdmitsContainers)
+            if (clients is not null)
+                chain.Add(NftVerdict.Return, rule => IsFromContainerAndIn(rule, clients));
+            if (port.AdmitsAllContainers)
                 chain.Add(NftVerdict.Return, IsFromContainer);
             else
-                chain.Jump(refuse, rule => IsFromContainerTo(rule, addresses));
+                chain.Jump(refuse, rule => IsFromContainerAndIn(rule, addresses));
             if (!found.IsHere || (only is not null && only.AddressFamily != family))
                 return;
             if (only is not null)
                 chain.Add(NftVerdict.Return, rule => rule.DestinationIsNot(only));
             chain.Jump(refuse, IsFromContainerToHost);
             ranges.ForEach(range => chain.Add(NftVerdict.Return, rule => rule.SourcePrefixIn(range.Set, range.Bits)));
-            if (port.AdmitsNodes)
+            if (port.IsPrivate)
                 chain.Add(NftVerdict.Return, rule => rule.In(nodes, SourceAddress));
             chain.Jump(refuse, rule => rule.DestinationIsLocal());
         });
         return $"admit-{refuse}";
     }
+
+    private IEnumerable<IPAddress> ListClients(PortRule port) =>
+        host.Links.SelectMany(link => link.Endpoint.Addresses).Where(address => host.Policy.IsClient(address, port.Service));
 
     /// <summary>A new connection gets no response. One that was open learns of its end.</summary>
     private static void Reset(ChainWriter chain)
@@ -140,7 +148,7 @@ internal sealed class PortAccessRules
 
     private void IsFromContainer(NftExpressions rule) => rule.InputNamePrefix(NftExpressions.Equal, host.Names.BridgePrefix);
 
-    private void IsFromContainerTo(NftExpressions rule, NftKeySet addresses)
+    private void IsFromContainerAndIn(NftExpressions rule, NftKeySet addresses)
     {
         IsFromContainer(rule);
         rule.In(addresses);

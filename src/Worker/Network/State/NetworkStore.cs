@@ -51,7 +51,7 @@ internal sealed class NetworkStore(string root, CorruptRecordStore unreadable)
         var path = Path.Combine(root, "access.json");
         if (table.IsEmpty)
             File.Delete(path);
-        else if (table.Services.Count == 0)
+        else if (table.Services.Count + table.ConfinedStacks.Count == 0)
             Save(path, table, ModelJson.Type<AccessTable>());
         else
             AtomicFile.Replace(path, ModelJson.Write(table));

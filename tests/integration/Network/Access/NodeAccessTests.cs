@@ -16,7 +16,7 @@ public sealed class NodeAccessTests
     [InlineData("198.51.100.2", true, false)]
     [InlineData("203.0.113.7 198.51.96.0/20 10.0.0.0/8", true, false)]
     [InlineData("198.51.100.3 2001:db8::/32", false, false)]
-    [InlineData("private", false, true)]
+    [InlineData("private", false, false)]
     [InlineData("0.0.0.0/0", true, true)]
     public async Task A_port_admits_its_clients_and_a_range_admits_no_container(string allow, bool admitsOutside, bool admitsContainer)
     {
@@ -28,6 +28,7 @@ public sealed class NodeAccessTests
             await (admitsContainer ? world.AssertOpenAsync("other", address) : world.AssertClosedAsync("other", address));
 
         await world.AssertOpenAsync("api", Address("db"));
+        await (allow is "private" or "0.0.0.0/0" ? world.AssertOpenAsync("api", Host) : world.AssertClosedAsync("api", Host));
         Assert.StartsWith("server", await NamespaceClient.FetchAsync(world.Host.HostNs, Host, 80), StringComparison.Ordinal);
         Assert.Equal(admitsOutside && admitsContainer, await world.RefusedAsync("80/tcp") == 0);
     }
@@ -85,7 +86,7 @@ public sealed class NodeAccessTests
     }
 
     [Fact]
-    public async Task The_metadata_service_is_closed_to_a_marked_container_except_as_a_resolver()
+    public async Task The_metadata_service_is_closed_to_a_build_and_to_the_running_tasks_of_a_stack_except_as_a_resolver()
     {
         await using var world = await CreateAsync();
         var standIn = $"{NetworkWorld.MetadataAddress}";
@@ -100,6 +101,12 @@ public sealed class NodeAccessTests
         await world.AssertOpenAsync("deployed", Outside);
         await world.AssertOpenAsync("other", standIn);
         Assert.Equal(1, await world.RefusedAsync("metadata"));
+
+        await world.StartAsync("running", request => request with { Stack = "shop" });
+        await world.Host.Networks.ApplyAccessAsync(new() { ConfinedStacks = ["shop"] }, default);
+        await world.AssertClosedAsync("running", standIn);
+        await world.Host.Networks.ApplyAccessAsync(new() { ConfinedStacks = ["bank"] }, default);
+        await world.AssertOpenAsync("running", standIn);
     }
 
     private static async Task PublishAsync(AccessWorld world, int port, params string[] allow)

@@ -1,6 +1,6 @@
 using Orchestrator.Manager.Access.State;
+using Orchestrator.Manager.Deploys.Changes;
 using Orchestrator.Manager.State.Commands;
-using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Users;
 using Orchestrator.Tests.Unit.Manager.Deploys;
 
@@ -70,17 +70,43 @@ public sealed class AllowDeployTests
     }
 
     [Theory]
-    [InlineData("shop", null, true)]
-    [InlineData("shop", UserGrants.Metadata, true)]
-    [InlineData("bank", null, true)]
-    [InlineData("bank", UserGrants.Metadata, false)]
-    [InlineData("other", null, false)]
-    public void The_metadata_service_is_closed_unless_each_deployer_of_the_stack_has_the_grant(string stack, string? grant, bool isClosed)
+    [InlineData("{image: 'api:2', depends_on: [db]}", "x-orch: {allow: ['pr-*']}", "shop_api depends on shop_db")]
+    [InlineData("{image: 'api:2', depends_on: [db]}", "x-orch: {allow: ['shop_*']}", null)]
+    [InlineData("{}", "x-orch: {allow: [monitoring_prometeus]}", "monitoring_prometeus")]
+    [InlineData("{}", "ports: ['15432:5432']", "0.0.0.0:15432:5432")]
+    [InlineData("{}", "ports: ['8080:80']", null)]
+    public async Task A_change_says_whom_it_will_refuse(string api, string db, string? words)
     {
-        scene.Users.Add(new() { Name = "ann", Role = UserRole.Deployer, Stacks = ["shop", "bank"], Grants = grant is null ? [] : [grant] });
-        var labels = new Dictionary<string, string> { [StackSpec.NamespaceLabel] = stack };
-        var id = scene.Users.Scene.Create(Scene.Spec($"{stack}_web") with { Labels = labels });
+        await scene.RunAsync(FileScene.Read(Base));
+        var before = scene.State;
 
-        Assert.Equal(isClosed, AccessTablePlan.ClosesMetadata(scene.State, scene.State.Services[id]));
+        await scene.RunAsync(FileScene.Read(Base, $"services: {{api: {api}, db: {{{db}}}}}"));
+
+        var notices = AccessChangePlan.ListNotices(before, scene.State);
+        Assert.Equal(words is null ? [] : [true], notices.Select(notice => notice.Contains(words!, StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public async Task An_update_that_publishes_a_port_again_without_its_rule_is_refused()
+    {
+        await scene.RunAsync(FileScene.Read(Base, Port));
+
+        var call = await scene.UpdateAsync(null, "shop_db", spec => spec with
+        {
+            EndpointSpec = new() { Ports = [spec.EndpointSpec!.Ports[0] with { HostIp = "", Allow = [] }] },
+        });
+
+        Assert.Equal(409, call.Status);
+    }
+
+    [Theory]
+    [InlineData(null, "bank shop")]
+    [InlineData(UserGrants.Metadata, "shop")]
+    public void The_metadata_service_is_closed_unless_each_deployer_of_the_stack_has_the_grant(string? grant, string closed)
+    {
+        string[] stacks = ["shop", "bank", "pr-*"];
+        scene.Users.Add(new() { Name = "ann", Role = UserRole.Deployer, Stacks = stacks, Grants = grant is null ? [] : [grant] });
+
+        Assert.Equal(closed, string.Join(' ', AccessTablePlan.ListConfinedStacks(scene.State)));
     }
 }

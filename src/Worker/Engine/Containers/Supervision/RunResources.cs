@@ -160,7 +160,7 @@ internal sealed class RunResources(
                 IsTask = ContainerNetworks.IsTask(container.Config),
                 Stack = container.Config.Labels.GetValueOrDefault(StackSpec.NamespaceLabel),
                 Service = container.Config.Labels.GetValueOrDefault(TaskLabels.ServiceId),
-                IsPreview = TaskLabels.IsPreview(container), ClosesMetadata = TaskLabels.ClosesMetadata(container),
+                IsPreview = TaskLabels.IsPreview(container),
                 OwnNames = OwnName.FromLabels(container.Config.Labels),
                 LinkTargets = launch.LinkTargets,
                 DnsServers = [.. host.Dns],
