@@ -18,7 +18,16 @@ part_access() {
     claim "both firewalls are reloaded" access_reload
     claim_matrix "every task still reaches what the model says" eventually 60 matrix_on_manager inside orch
     claim_matrix "so does a stranger" eventually 60 matrix_outside stranger
+    claim "ufw denies an open port" on 12 ufw deny 8080
+    claim "that closes it on debian12" eventually 30 not page_from 12
+    claim "and not on debian13" page_from 13
+    claim "firewalld denies it" on 13 firewall-cmd --add-rich-rule 'rule port port=8080 protocol=tcp drop'
+    claim "that closes it on debian13" eventually 30 not page_from 13
+    claim "ufw's rule is deleted" on 12 ufw delete deny 8080
+    claim "that opens the port on debian12" eventually 30 page_from 12
 }
+
+page_from() { client curl -fsS -m 10 "http://10.213.0.$1:8080/hostname"; }
 
 busybox_import() {
     local tree=$work/busybox
