@@ -43,6 +43,9 @@ internal sealed record ComposeFile
 
     internal InputUsage Usage { get; init; } = new();
 
+    /// <summary>The files that a preview's builds and mounted folders go without. Null for any other stack.</summary>
+    internal Previews.UntrackedEnvFiles? Withheld { get; init; }
+
     /// <summary>Those that the files raise by themselves, before any other stage of the deploy.</summary>
     public IReadOnlyList<FileQuestion> Questions { get; init; } = [];
 

@@ -13,7 +13,7 @@ internal static class PreviewChecks
     internal static void Check(ComposeFile production, ComposeFile file, ComposeInputs inputs, ProblemList problems)
     {
         var stack = inputs.Deployed!.Name;
-        foreach (var (_, path) in file.Paths.Where(one => one.Value is { Place: not null, Sync: null } && inputs.IsWithheld(one.Key)))
+        foreach (var (_, path) in file.Paths.Where(one => one.Value.Place is not null && inputs.IsWithheld(one.Key)))
             problems.Add(path.At, $"a preview cannot mount {path.Place}, which Git does not track: it may have production's values");
         file = SpecChecks.WithDeclared(file with { Services = [.. file.Services.Select(WithoutVolumePaths)] });
         var locations = new SpecLocator(file, stack);

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Orchestrator.Cli.Commands;
 using Orchestrator.Cli.Commands.ProjectFiles;
 using Orchestrator.Cli.Compose;
@@ -14,7 +15,8 @@ internal sealed class UntrackedEnvFiles(Shell shell, IReadOnlyList<string> named
     private const string Name = ".env";
 
     /// <summary>Whether the file is withheld, by the absolute paths that were asked for.</summary>
-    private readonly SortedDictionary<string, bool> known = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, bool> known = new(StringComparer.Ordinal);
+    private readonly HashSet<string> described = new(StringComparer.Ordinal);
 
     /// <summary>The same inputs, in which such files are missing.</summary>
     internal ComposeInputs Withhold(ComposeInputs inputs) => inputs with
@@ -24,21 +26,16 @@ internal sealed class UntrackedEnvFiles(Shell shell, IReadOnlyList<string> named
         IsWithheld = IsWithheld,
     };
 
-    /// <summary>Call it after the files were read.</summary>
+    /// <summary>Names the files that were withheld since the last call.</summary>
     internal IEnumerable<string> Describe(string stack) =>
-        from file in known
-        where file.Value
+        from file in known.OrderBy(file => file.Key, StringComparer.Ordinal)
+        where file.Value && described.Add(file.Key)
         let shown = Path.GetRelativePath(shell.Folder, file.Key)
         select $"Preview {stack} does not get {shown}, which Git does not track, because it may have production's values. "
             + $"To pass it: --env-file {shown}";
 
-    private bool IsWithheld(string path)
-    {
-        if (Path.GetFileName(path) != Name || !File.Exists(path))
-            return false;
-        var full = Path.GetFullPath(path);
-        return known.TryGetValue(full, out var isWithheld) ? isWithheld : known[full] = !IsNamed(full) && !IsTracked(full);
-    }
+    internal bool IsWithheld(string path) => Path.GetFileName(path.AsSpan()) is Name && File.Exists(path)
+        && known.GetOrAdd(Path.GetFullPath(path), full => !IsNamed(full) && !IsTracked(full));
 
     private bool IsNamed(string path) => named.Any(one => Path.GetFullPath(one, shell.Folder) == path);
 

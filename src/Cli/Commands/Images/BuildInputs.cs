@@ -1,5 +1,6 @@
 using Orchestrator.Cli.Compose;
 using Orchestrator.Cli.Local;
+using Orchestrator.Cli.Previews;
 
 namespace Orchestrator.Cli.Commands.Images;
 
@@ -17,6 +18,9 @@ internal sealed class BuildInputs
 
     /// <summary>Contexts that the daemon fetches.</summary>
     internal Dictionary<string, string> Urls { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The files of this machine that no context has.</summary>
+    internal UntrackedEnvFiles? Withheld { get; init; }
 
     /// <summary>Returns why the agent cannot be used, or null if it was added.</summary>
     /// <param name="path">Null: the socket in <c>SSH_AUTH_SOCK</c>.</param>

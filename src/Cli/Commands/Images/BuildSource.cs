@@ -53,8 +53,9 @@ internal sealed record BuildSource
             : new BuildExtras { Dockerfile = text, Secrets = secrets, Folders = [.. folders.Keys] };
         if (!Directory.Exists(context))
             throw new CommandException($"unable to prepare context: there is no folder {context}");
-        var others = folders.Values.Select(other => new ContextFolder(call.Shell, other));
-        var body = new BuildContextArchive(new(call.Shell, context, name, outside), extras, [.. others]) { Compresses = compresses };
+        var others = folders.Values.Select(other => new ContextFolder(call.Shell, other) { Withheld = inputs.Withheld });
+        var files = new ContextFolder(call.Shell, context, name, outside) { Withheld = inputs.Withheld };
+        var body = new BuildContextArchive(files, extras, [.. others]) { Compresses = compresses };
         return source with { Dockerfile = name, Body = body, Fingerprint = body.Fingerprint(call.Now, stop) };
     }
 

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Orchestrator.Cli.Local;
+using Orchestrator.Cli.Previews;
 using Orchestrator.Files;
 using Orchestrator.Shared.Model.Engine;
 
@@ -31,6 +32,9 @@ internal sealed class ContextFolder
     /// <summary>Its path within the folder, or an empty text.</summary>
     internal string Dockerfile { get; }
 
+    /// <inheritdoc cref="BuildInputs.Withheld"/>
+    internal UntrackedEnvFiles? Withheld { get; init; }
+
     /// <summary>Visits every file in ordinal order, so that the same folder always gives the same order.</summary>
     internal void Walk(Action<ContextFile> visit, CancellationToken stop) => Walk(Top, "", visit, stop);
 
@@ -59,7 +63,7 @@ internal sealed class ContextFolder
         {
             stop.ThrowIfCancellationRequested();
             var (path, name) = (Path.Combine(folder, found), NameOf(prefix, found));
-            var isSent = IsNeeded(name) || !ignore.Excludes(name);
+            var isSent = IsNeeded(name) || !(ignore.Excludes(name) || Withheld?.IsWithheld(path) == true);
             if (!(isSent || ignore.HasExceptions || IsAboveDockerfile(name)) || Files.Find(path) is not { } status)
                 continue; // ignored with everything below it, or deleted since its folder was read
 

@@ -3,6 +3,7 @@ using Orchestrator.Cli.Commands.Images;
 using Orchestrator.Cli.Compose;
 using Orchestrator.Cli.Local;
 using Orchestrator.Cli.Output;
+using Orchestrator.Cli.Previews;
 using Orchestrator.Files;
 using Orchestrator.Files.Archives;
 using Orchestrator.Shared.Model;
@@ -28,6 +29,9 @@ internal sealed class FolderScanner(ProjectFolder project, PlannedFolder folder,
 
     /// <summary>The directories that no container sees. See <see cref="HiddenPaths"/>.</summary>
     internal IReadOnlyList<string> Hidden { get; init; } = [];
+
+    /// <inheritdoc cref="ComposeFile.Withheld"/>
+    internal UntrackedEnvFiles? Withheld { get; init; }
 
     internal required HashCache Hashes { get; init; }
 
@@ -197,7 +201,9 @@ internal sealed class FolderScanner(ProjectFolder project, PlannedFolder folder,
     private IEnumerable<string> ListLeaves(ContextFile file)
     {
         var isEntered = file.Status.Kind == LocalFileKind.Directory && !Unentered.Contains(file.Name);
-        return isEntered ? project.Files.ListNames(file.Path).Where(leaf => leaf != ".git") : [];
+        return isEntered ? project.Files.ListNames(file.Path).Where(Travels) : [];
+
+        bool Travels(string leaf) => leaf != ".git" && Withheld?.IsWithheld(Path.Combine(file.Path, leaf)) != true;
     }
 
     /// <summary>A copy of the project without its repository goes by what the last checkout has said. Null: Git decides.</summary>

@@ -58,6 +58,7 @@ internal sealed class FolderSender(StackPathClient cluster, ProjectFolder projec
             }
         }
 
+        Warnings.AddRange(file.Withheld?.Describe(stack) ?? []);
         // Even the names and hashes of such files stay on this machine.
         prepared.RemoveAll(RefuseOutside);
         var queries = prepared.Where(one => one is { Scan.IsMirrored: false, Changes.Count: > 0 })
@@ -141,7 +142,7 @@ internal sealed class FolderSender(StackPathClient cluster, ProjectFolder projec
         var mayHaveData = folder is { IsNew: false, Record.Volume: not null };
         var scan = new FolderScanner(project, folder, mayHaveData ? deployed ?? new() : deployed, ListSynced(folder))
         {
-            Hidden = hidden.List(folder.Place), Hashes = await hashes,
+            Hidden = hidden.List(folder.Place), Hashes = await hashes, Withheld = file.Withheld,
         };
         var hasFiles = mayHaveData || folder.Record.Files is not null;
         var hasNothingToCompare = hasFiles && deployed is null;

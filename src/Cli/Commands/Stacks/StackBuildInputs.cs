@@ -13,7 +13,7 @@ internal sealed record StackBuildInputs(BuildInputs Inputs, IReadOnlyList<BuildB
 {
     internal static StackBuildInputs Find(Invocation call, ComposeFile file, string stack, string service, ComposeBuild build)
     {
-        var (inputs, blockers) = (new BuildInputs(), build.Blockers.ToList());
+        var (inputs, blockers) = (new BuildInputs { Withheld = file.Withheld }, build.Blockers.ToList());
         foreach (var (name, context, at) in build.Contexts.Where(c => !blockers.Exists(o => o.At == c.At)).ToList())
             AddBlocker(at, $"additional_contexts.{name}", AddContext(name, context!));
         foreach (var (name, socket, at) in build.Agents)

@@ -40,6 +40,7 @@ internal sealed class StackBuilds(Invocation call, ComposeFile file, string stac
                 built[image] = result;
         }
 
+        await call.WarnAsync(file.Withheld?.Describe(stack) ?? []);
         return built;
     }
 

@@ -55,7 +55,7 @@ internal static class StackFiles
         file = variables.WithUses(file, inputs, ListNames(inputs)) with { Name = final, Warnings = [.. result.Warnings, .. ofVariables] };
         var ofOverride = files.FoundOverride is { } found ? OverrideFile.Ask(named, found, deployed!, variables.Stored.Inputs) : [];
         List<FileQuestion> questions = [.. ofOverride.Select(one => new FileQuestion(one)), .. ofMeaning, .. file.Questions];
-        return (file with { Questions = questions }, inputs.Folder);
+        return (file with { Questions = questions, Withheld = lifetime is null ? null : untracked }, inputs.Folder);
 
         bool IsNew(string warning) => !KnownNotices.Contains(known, warning);
     }

@@ -108,6 +108,22 @@ public sealed class PreviewDeployTests : IAsyncLifetime
         Assert.Equal(!isRead, ran.Error.Contains("--env-file .env", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData(false, "--expire", "7d")]
+    [InlineData(true, "--expire", "7d", "--env-file", "api/.env")]
+    [InlineData(true)]
+    public async Task A_previews_build_gets_an_untracked_dot_env_only_if_a_flag_names_it(bool isSent, params string[] flags)
+    {
+        await WriteDotEnvAsync("pull_policy: build, build: {context: api, dockerfile_inline: FROM scratch}");
+        Directory.CreateDirectory(folder["api"]);
+        File.Move(folder[".env"], folder["api/.env"]);
+        engine.On("POST /build", "");
+        var ran = await DeployAsync([.. flags, "pr-17"]);
+        var context = engine.Calls.Single(call => call.Call.StartsWith("POST /build", StringComparison.Ordinal)).Body;
+        Assert.Equal(isSent, context.Contains("LOGIN=production", StringComparison.Ordinal));
+        Assert.Equal(!isSent, ran.Error.Contains("--env-file api/.env", StringComparison.Ordinal));
+    }
+
     [Fact]
     public async Task A_later_deploy_without_the_flag_passes_the_previews_stored_values_in_place_of_the_file()
     {

@@ -29,6 +29,8 @@ public abstract class MountScene : IAsyncLifetime
     /// <summary>The code of the questions that the deploys accept.</summary>
     private protected string? Accepted { get; set; }
 
+    private protected string[] Flags { get; set; } = [];
+
     private protected TimeProvider Time { get; set; } = TimeProvider.System;
 
     private protected int Uploads => engine.Calls.Count(call => call.Call == "POST /orch/stacks/app/files");
@@ -82,7 +84,7 @@ public abstract class MountScene : IAsyncLifetime
     private protected Task<CliResult> TryAsync(string compose, params (string Name, string Value)[] environment)
     {
         Write("compose.yml", compose);
-        string[] flags = Accepted is null ? [] : ["--accept", Accepted];
+        string[] flags = Accepted is null ? Flags : [.. Flags, "--accept", Accepted];
         return Run.OrchAsync(
             Time,
             ["-H", $"unix://{engine.Socket}", "stack", "deploy", "--detach", "--resolve-image", "never", "-c", "compose.yml", .. flags, "app"],
