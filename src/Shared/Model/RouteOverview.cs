@@ -21,7 +21,7 @@ public sealed record RouteOverview
     /// <summary>Autoscaling has stopped the service's tasks, and the next request starts one.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsScaledToZero { get; init; }
 
-    /// <summary>Other programs hold the route's port on every node with a proxy.</summary>
+    /// <summary>On every node with a proxy, another program holds the route's port, or the firewall denies it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsBlocked { get; init; }
 
     /// <summary>Null for a route without HTTPS.</summary>

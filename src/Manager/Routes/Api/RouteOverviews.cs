@@ -15,6 +15,7 @@ namespace Orchestrator.Manager.Routes.Api;
 internal static class RouteOverviews
 {
     private const string NoTask = "no task of the service serves";
+    private const string Denied = "a rule of the firewall denies the route's port on every node with a proxy";
 
     /// <summary>Passes over the nodes and over the tasks of the routed services. The result is in the order of hosts and paths.</summary>
     /// <param name="state">The whole state: the routes are chosen for the caller afterwards.</param>
@@ -22,7 +23,8 @@ internal static class RouteOverviews
     {
         if (state.RouteIndex.IsEmpty)
             return [];
-        var (nodes, closed) = (ProxyNodes.List(state).ToList(), ProxyPorts.ListClosed(state));
+        var (nodes, denied) = (ProxyNodes.List(state).ToList(), ProxyPorts.ListDenied(state));
+        List<int> closed = [.. ProxyPorts.ListClosed(state), .. denied];
         var (config, isRedacted) = (state.RouteIndex.Config, request.IsRedacted || request.Deployer is not null);
         var proxies = DescribeProxies(state, nodes, condition => condition.StopsProxy(), isRedacted);
         var tcpPorts = state.RouteIndex.TcpPorts.ToDictionary(port => port, port => DescribeProxies(
@@ -45,6 +47,7 @@ internal static class RouteOverviews
                 found.Problem?.Line ?? (found is { Forwards: true, Backends: [] } && !isIdle ? NoTask : null),
                 nodes.Count == 0 ? RouteProblems.FindNoProxy(state, service, found.Route).Line : proxies,
                 tcpPorts.GetValueOrDefault(found.Route.Published ?? 0),
+                ProxyPorts.Block(config, found.Route, denied) ? Denied : null,
                 RouteProblems.FindRecordProblem(state, service, found.Route)?.Line,
             ];
             return new()

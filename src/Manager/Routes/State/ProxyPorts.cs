@@ -4,7 +4,7 @@ using Orchestrator.Shared.Routes;
 
 namespace Orchestrator.Manager.Routes.State;
 
-/// <summary>Finds the proxies' ports that other programs hold.</summary>
+/// <summary>Finds the proxies' ports that other programs hold, or that firewalls deny.</summary>
 internal static class ProxyPorts
 {
     /// <summary>The ports that no proxy of a ready node can open. It passes over the nodes only if one has such a condition.</summary>
@@ -21,6 +21,14 @@ internal static class ProxyPorts
         ];
     }
 
+    /// <summary>The ports that the firewall of every ready node with a proxy denies to all clients.</summary>
+    internal static List<int> ListDenied(ClusterState state)
+    {
+        var proxies = state.Nodes.Values.Where(node => IsReadyProxy(state, node)).ToList();
+        var ports = state.RouteIndex.Config.ListPorts().Concat(state.RouteIndex.TcpPorts);
+        return proxies.Count == 0 ? [] : [.. ports.Where(port => proxies.TrueForAll(node => Denies(node, port)))];
+    }
+
     /// <summary>Whether no visitor reaches the route.</summary>
     internal static bool Block(ProxyConfig config, HttpRoute route, List<int> closed)
     {
@@ -31,6 +39,9 @@ internal static class ProxyPorts
 
     private static bool IsReadyProxy(ClusterState state, Node node) =>
         node.Status.State == NodeState.Ready && ProxyNodes.Includes(state, node);
+
+    private static bool Denies(Node node, int port) => (node.Description?.DeniedPorts ?? []).Any(denied =>
+        denied is { Protocol: "tcp", HasExceptions: false, IsForwarded: false } && port >= denied.First && port <= denied.Last);
 
     private static bool Lacks(Node node, string subject) =>
         node.Status.Conditions.Any(condition => condition.Type == ConditionTypes.ProxyFailing && condition.Subject == subject);

@@ -96,6 +96,24 @@ public sealed class RouteApiTests : AppliedApiScene
         Assert.Equal("on node host-2, nginx has port 80", await ProblemAsync());
     }
 
+    [Theory]
+    [InlineData(true, 443, false, true)]
+    [InlineData(false, 443, false, false)]
+    [InlineData(true, 80, false, false)]
+    [InlineData(true, 443, true, false)]
+    public async Task A_route_is_blocked_if_every_firewall_denies_its_port_to_all(bool isEverywhere, int port, bool excepts, bool isBlocked)
+    {
+        await RunAsync(Site with { Port = 80, Schemes = RouteSchemes.Https });
+        foreach (var node in Scene.State.Nodes.Values.Skip(isEverywhere ? 0 : 1).ToList())
+        {
+            var description = node.Description! with { DeniedPorts = [new("tcp", port, port) { HasExceptions = excepts }] };
+            Scene.Do(new RegisterNode(node.Id, description, "") { At = Scene.Now, Rules = ApplyRules.Newest });
+        }
+
+        var row = Assert.Single(await ListAsync());
+        Assert.Equal((isBlocked, isBlocked ? 1 : 0), (row.IsBlocked, row.Problems.Count));
+    }
+
     private Task<IReadOnlyList<RouteOverview>> ListAsync() => GetAsync<IReadOnlyList<RouteOverview>>("/orch/routes");
 
     private async Task<string> ProblemAsync() => Assert.Single(Assert.Single(await ListAsync()).Problems);
