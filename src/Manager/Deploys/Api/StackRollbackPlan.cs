@@ -38,8 +38,8 @@ internal sealed record StackRollbackPlan(RestoreStack Command, IReadOnlyList<str
             At = now, KeepsScale = keepsScale, KeptValues = keepsValues ? values.For(number) : null,
         };
         var ofValues = keepsValues ? values.DescribeKept(number) : values.DescribeStillStored(number);
-        var ofRoutes = keepsScale ? DescribeKeptRoutes(state, history, number) : [];
-        return new(command, [.. Warn(history, number, isAsked: asked is not null), .. ofValues, .. ofRoutes]);
+        var ofProtection = keepsScale ? DescribeKeptProtection(state, history, number) : [];
+        return new(command, [.. Warn(history, number, isAsked: asked is not null), .. ofValues, .. ofProtection]);
     }
 
     /// <summary>A deploy that has changed only stored values, and has failed, shows that these values are the cause.</summary>
@@ -64,13 +64,13 @@ internal sealed record StackRollbackPlan(RestoreStack Command, IReadOnlyList<str
     private static string CommandFor(StackHistory history, int number) =>
         string.Create(CultureInfo.InvariantCulture, $"orch stack rollback {ShellQuoting.Quote(history.Name)} --to {number}");
 
-    private static IEnumerable<string> DescribeKeptRoutes(ClusterState state, StackHistory history, int number)
+    private static IEnumerable<string> DescribeKeptProtection(ClusterState state, StackHistory history, int number)
     {
         var items = history.ItemsAt(number).Values.ToList();
         var settings = new KeptSettings(StackHistory.ReadItems(state, history.Name), items);
         return from spec in items.Select(item => item.Service?.Spec).OfType<ServiceSpec>()
-               where !SpecEquivalence.IsSame(spec, spec with { Orch = settings.Fit(spec).Orch })
-               select $"{spec.Name} keeps today's protection of its routes. To take back the settings too: {CommandFor(history, number)}";
+               where !SpecEquivalence.IsSame(spec, settings.Fit(spec) with { TaskTemplate = spec.TaskTemplate })
+               select $"{spec.Name} keeps today's protection. To take back the settings too: {CommandFor(history, number)}";
     }
 
     private static IEnumerable<string> Warn(StackHistory history, int number, bool isAsked)

@@ -106,7 +106,7 @@ public sealed class KeptSettingTests
         Assert.Empty(lab.PlanRollback().Warnings);
         Deploy(2, Follows, routes: [Site with { Allow = ["192.0.2.0/24"] }]);
         Assert.Equal(
-            ["app_web keeps today's protection of its routes. To take back the settings too: orch stack rollback app --to 1"],
+            ["app_web keeps today's protection. To take back the settings too: orch stack rollback app --to 1"],
             lab.PlanRollback().Warnings);
         RollBack();
         RollBack(to: 1);
@@ -131,6 +131,38 @@ public sealed class KeptSettingTests
         Assert.Null(lab.Apply(new RestoreService(lab.Service("web").Id, 1) { At = lab.Now }).Refusal);
         var spec = lab.Service("web").Spec;
         Assert.Equal(("1", 1), (VersionOf(spec.TaskTemplate), spec.Orch!.Routes[0].Allow.Count));
+    }
+
+    [Theory]
+    [InlineData("app_old staging_api", "app_new", "app_old")]
+    [InlineData("staging_api", "app_web", "app_web")]
+    [InlineData("app_old", "app_new watch_*", "app_old watch_*")]
+    public void A_rollback_admits_the_clients_of_its_code_and_no_other_that_has_lost_its_right(string before, string after, string kept)
+    {
+        DeployClosed(1, "old", before, "198.51.100.9", "203.0.113.7");
+        DeployClosed(2, "new", after, "203.0.113.7");
+        RollBack();
+        var spec = lab.Service("web").Spec;
+        Assert.Equal(("1", kept), (lab.Serving("web"), string.Join(' ', spec.Orch!.Allow)));
+        Assert.Equal(["203.0.113.7"], spec.EndpointSpec!.Ports[0].Allow);
+    }
+
+    [Fact]
+    public void A_version_of_the_present_release_is_named_for_its_clients()
+    {
+        DeployClosed(1, "api", "app_api staging_api", "198.51.100.9");
+        DeployClosed(1, "api", "app_api", "203.0.113.7");
+        RollBack(to: 1);
+        var spec = lab.Service("web").Spec;
+        Assert.Equal(["app_api", "staging_api", "198.51.100.9"], spec.Orch!.Allow.Concat(spec.EndpointSpec!.Ports[0].Allow));
+    }
+
+    private void DeployClosed(int version, string client, string allow, params string[] addresses)
+    {
+        var port = new PortConfig { TargetPort = 80, PublishedPort = 8080, Allow = addresses };
+        var web = WebServer("web", version) with { Orch = new() { Allow = allow.Split(' ') }, EndpointSpec = new() { Ports = [port] } };
+        Assert.Null(lab.Apply(lab.Request(new StackSpec { Services = [web, WebServer(client, 0)] })).Refusal);
+        lab.Finish();
     }
 
     private void Deploy(int version, string settings, byte? password = null, HttpRoute[]? routes = null, string program = "serve")

@@ -1,5 +1,6 @@
 using Orchestrator.Manager.State.History;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Networking;
 using Orchestrator.Shared.Routes;
 using Orchestrator.Shared.SharedFolders;
 using Orchestrator.Shared.Volumes;
@@ -7,8 +8,8 @@ using Orchestrator.Shared.Volumes;
 namespace Orchestrator.Manager.Deploys.State.Versions;
 
 /// <summary>
-/// Gives an earlier version today's backups, standby copies and protections of routes, with the secrets that they name. Where today has
-/// none, the version keeps its own, so a rollback takes none away.
+/// Gives an earlier version today's backups, standby copies and protections of routes and ports, with the secrets that they name.
+/// Where today has none, the version keeps its own, so a rollback takes none away.
 /// </summary>
 /// <remarks>Apply depends on the results, so a change here needs a capability.</remarks>
 internal sealed class KeptSettings(IReadOnlyList<StackItem> today, IReadOnlyList<StackItem> earlier)
@@ -37,6 +38,8 @@ internal sealed class KeptSettings(IReadOnlyList<StackItem> today, IReadOnlyList
 
     internal ServiceSpec Fit(ServiceSpec spec)
     {
+        if (present.Find(other => other.Name == spec.Name) is { } now)
+            spec = FitClients(FitPorts(spec, now), now);
         if (spec.Orch is { Routes.Count: > 0 } own && FitRoutes(spec) is var routes && !routes.SequenceEqual(own.Routes))
             spec = spec with { Orch = own with { Routes = routes } };
         if (spec.TaskTemplate.ContainerSpec is not { } container)
@@ -58,6 +61,30 @@ internal sealed class KeptSettings(IReadOnlyList<StackItem> today, IReadOnlyList
 
     private static IEnumerable<Mount> ListMounts(IEnumerable<ServiceSpec> specs, string volume) =>
         specs.SelectMany(spec => VolumeMounts.All(spec.TaskTemplate).Where(mount => VolumeMounts.Key(spec.Name, mount) == volume));
+
+    private static ServiceSpec FitPorts(ServiceSpec spec, ServiceSpec now)
+    {
+        var closed = (now.EndpointSpec?.Ports ?? []).Where(AllowedClients.IsStated).ToList();
+        return closed.Count > 0 && spec.EndpointSpec is { } endpoint
+            ? spec with { EndpointSpec = endpoint with { Ports = [.. endpoint.Ports.Select(Close)] } }
+            : spec;
+
+        PortConfig Close(PortConfig port) =>
+            closed.Find(one => KeyOf(one) == KeyOf(port)) is { } kept ? port with { Allow = kept.Allow } : port;
+
+        static (int, int, string) KeyOf(PortConfig port) => (port.PublishedPort, port.TargetPort, port.Protocol);
+    }
+
+    /// <summary>The version's code needs the connections within its stack, so only the entries for other stacks are today's.</summary>
+    private ServiceSpec FitClients(ServiceSpec spec, ServiceSpec now)
+    {
+        if ((spec.Orch, now.Orch) is not ({ Allow.Count: > 0 } own, { Allow: [_, ..] current }))
+            return spec;
+        var stack = former.Concat(present).Select(one => one.Name).ToHashSet(StringComparer.Ordinal);
+        var entries = own.Allow.Where(stack.Contains).Concat(current.Except(stack)).Except([spec.Name]).ToHashSet(StringComparer.Ordinal);
+        var written = new[] { current, own.Allow }.FirstOrDefault(list => entries.SetEquals(list.Except([spec.Name])));
+        return spec with { Orch = own with { Allow = written ?? [.. entries.Order(StringComparer.Ordinal).DefaultIfEmpty(spec.Name)] } };
+    }
 
     /// <summary>All mounts of a volume that have settings must have the same.</summary>
     private Mount Fit(ServiceSpec spec, Mount mount)
