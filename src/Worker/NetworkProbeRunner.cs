@@ -39,6 +39,7 @@ public sealed class NetworkProbeRunner
             Container = new(container.Id, container.Name)
             {
                 Service = container.Config.Labels.GetValueOrDefault(TaskLabels.ServiceName),
+                IsPreview = result.Container?.IsPreview == true,
                 UsesHostNetwork = usesHostNetwork,
                 Networks = result.Container?.Networks ?? [],
             },

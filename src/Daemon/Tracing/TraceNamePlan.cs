@@ -47,10 +47,14 @@ internal static class TraceNamePlan
         return new(TraceHopKind.Name, TraceStatus.Failed, facts.Source.Node.Name, text) { Fix = fix };
     }
 
-    /// <summary>The command that connects a container, or the service of a task, to a network.</summary>
-    internal static string Connect(ProbedContainer container, string network) => container.Service is { } service
-        ? $"orch service update --network-add {ShellQuoting.Quote(network)} {ShellQuoting.Quote(service)}"
-        : $"orch network connect {ShellQuoting.Quote(network)} {ShellQuoting.Quote(container.Name)}";
+    /// <summary>The command that connects a container, or the service of a task, to a network. A preview can join only its own.</summary>
+    internal static string Connect(ProbedContainer container, string network) => container switch
+    {
+        { IsPreview: true } => "a preview joins only its own networks, as its file says. It reaches another stack through a route, "
+            + "or at a published port of a service whose \"x-orch.allow\" names it, as in \"pr-*\"",
+        { Service: { } service } => $"orch service update --network-add {ShellQuoting.Quote(network)} {ShellQuoting.Quote(service)}",
+        _ => $"orch network connect {ShellQuoting.Quote(network)} {ShellQuoting.Quote(container.Name)}",
+    };
 
     internal static string List(IEnumerable<ProbedNetwork> networks) =>
         string.Join(", ", networks.Select(network => network.Name)) is { Length: > 0 } names ? names : "no network";

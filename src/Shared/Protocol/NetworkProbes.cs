@@ -90,6 +90,7 @@ public sealed record ProbedContainer(string Id, string Name)
     /// <summary>The name of the service of which it is a task.</summary>
     public string? Service { get; init; }
 
+    public bool IsPreview { get; init; }
     public bool UsesHostNetwork { get; init; }
     public IReadOnlyList<ProbedNetwork> Networks { get; init => field = value ?? []; } = [];
 }

@@ -56,7 +56,7 @@ public sealed class AccessTests
         await orch.ExitsAsync("network trace staging_api prod_db:5432", 3, "allow.* of service prod_db");
         await orch.ExitsAsync($"network trace prod_web {lab.Address("host2")}:15432", 3, "allow.* of port 15432/tcp");
         await orch.ExitsAsync($"network trace pr-1_api {lab.Address("host2")}:8080", 3, "preview");
-        await orch.RunAsync("service run prod_api timeout 10 wget -qO /dev/null db:5432/hostname");
+        await orch.RunAsync("service run prod_api -- timeout 10 wget -qO /dev/null db:5432/hostname");
 
         foreach (var host in lab.Hosts)
             await lab.KillDaemonAsync(host);

@@ -40,7 +40,10 @@ internal static class ServiceAddressPlan
             yield return DescribeLoopback(name, local);
         var listens = running.SelectMany(t => t.Status.Listens).Distinct(StringComparer.Ordinal);
         if (service.Endpoint.Ports.Count == 0 && List(listens.Select(port => $"{name}:{WithoutTcp(port)}")) is { } inside)
-            yield return $"{name} answers at {inside} (in its networks)";
+        {
+            var whom = service.Spec.Orch is { Allow.Count: > 0 } ? " only the services that \"allow\" names," : "";
+            yield return $"{name} answers{whom} at {inside} (in its networks)";
+        }
     }
 
     /// <summary>One line for the routes that are served, and one for those that still lack a certificate.</summary>

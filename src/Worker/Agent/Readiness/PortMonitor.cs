@@ -111,10 +111,12 @@ internal static class PortMonitor
         var addresses = task.Task.NetworksAttachments.SelectMany(attachment => attachment.Addresses);
         if (addresses.DistinctBy(address => address.Contains(':', StringComparison.Ordinal)).Count() < 2)
             return null;
-        var names = ReadinessPlan.Names(
-            ReadinessPlan.Published(task.Task, table).Intersect(await services.Executor.ReadLocalOnlyPortsAsync(task, stop)));
+        var published = ReadinessPlan.Published(task.Task, table);
+        var names = ReadinessPlan.Names(published.Intersect(await services.Executor.ReadLocalOnlyPortsAsync(task, stop)));
 
         // These names equal no port's, so the ports still count as open.
-        return names.Count == 0 ? null : new() { Open = names, Closed = [.. names.Select(name => $"{name} over IPv6 (listen on [::])")] };
+        return names.Count == 0
+            ? null
+            : new() { Open = ReadinessPlan.Names(published), Closed = [.. names.Select(name => $"{name} over IPv6 (listen on [::])")] };
     }
 }

@@ -36,10 +36,16 @@ internal static class FirewallAdvice
         _ => $"{Nft(drop)} {protocol} dport {port} accept",
     };
 
-    /// <summary>For a rule that denies; null if <see cref="Input"/> helps. In firewalld, an added port comes after such a rule.</summary>
-    internal static string? Undeny(FirewallDrop denial) => denial.Chain.Table == Firewall.FirewalldTable
-        ? "remove the rich rule or the zone's source that denies it: \"firewall-cmd --list-all-zones\" shows them"
-        : null;
+    /// <summary>For a rule that denies; null if <see cref="Input"/> helps.</summary>
+    /// <remarks>In firewalld, an added port comes after such a rule. ufw skips a new rule that differs only in its action.</remarks>
+    internal static string? Undeny(FirewallDrop denial)
+    {
+        if (denial.Chain.Table == Firewall.FirewalldTable)
+            return "remove the rich rule or the zone's source that denies it: \"firewall-cmd --list-all-zones\" shows them";
+        return Firewall.IsOfUfw(denial.Chain, "user-")
+            ? "find the rule that denies it with \"ufw status numbered\", and run \"ufw delete NUMBER\""
+            : null;
+    }
 
     /// <summary>The firewalld zone that an incoming packet has entered first; null if its chains do not show one.</summary>
     internal static string? ZoneOf(FirewallDrop drop)

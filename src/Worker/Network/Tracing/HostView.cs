@@ -36,8 +36,10 @@ internal sealed record HostView(LinkNames Names, ServiceTable Services, TunnelTa
     internal NetworkState? BridgeOf(EndpointInfo endpoint) =>
         Networks.GetValueOrDefault(endpoint.NetworkId) is { Bridge.Length: > 0 } network ? network : null;
 
-    internal ProbedContainer Describe(SandboxFile file) =>
-        new(file.Request.Id, file.Request.Name) { Networks = [.. file.Sandbox.Endpoints.Select(Describe)] };
+    internal ProbedContainer Describe(SandboxFile file) => new(file.Request.Id, file.Request.Name)
+    {
+        IsPreview = file.Request.IsPreview, Networks = [.. file.Sandbox.Endpoints.Select(Describe)],
+    };
 
     internal ProbedNetwork Describe(EndpointInfo endpoint)
     {

@@ -85,6 +85,10 @@ public sealed class VerdictTests
         Assert.Equal(
             ["web answers at web:5432 (in its networks)"],
             ServiceAddressPlan.Describe(Web(), [Running(1, new() { Listens = ["5432/tcp"] })], []));
+        var closed = Web() with { Spec = Web().Spec with { Orch = new() { Allow = ["api"] } } };
+        Assert.Equal(
+            ["web answers only the services that \"allow\" names, at web:5432 (in its networks)"],
+            ServiceAddressPlan.Describe(closed, [Running(1, new() { Listens = ["5432/tcp"] })], []));
     }
 
     [Fact]

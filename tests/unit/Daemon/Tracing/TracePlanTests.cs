@@ -89,6 +89,10 @@ public sealed class TracePlanTests
         "orch service update --network-add back client", Judge(Lost with { Received = Lost.Received! with { Network = Back } }).Cause!.Fix);
 
     [Fact]
+    public void A_preview_is_not_told_to_join_another_network() => Assert.DoesNotContain(
+        "--network-add", TraceNamePlan.Connect(Lost.Sender! with { IsPreview = true }, "back"), StringComparison.Ordinal);
+
+    [Fact]
     public void A_network_without_icc_is_the_cause_unless_a_link_opens_the_port()
     {
         var received = Lost.Received! with { Network = Front with { IsIsolated = true } };
