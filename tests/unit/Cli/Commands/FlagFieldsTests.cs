@@ -29,7 +29,7 @@ public sealed class FlagFieldsTests
 
     [Fact]
     public void All_problems_are_named_at_once() => Assert.Equal(
-        "invalid argument 'port=1,mode=fast' for --publish: invalid field 'port': use one of target, published, protocol, mode, host_ip; "
+        "invalid argument 'port=1,mode=fast' for --publish: invalid field 'port': use one of target, published, protocol, mode, host_ip, allow; "
         + "target is required; mode is 'fast': use one of ingress, host",
         Assert.Throws<CommandException>(() => PublishFlag.Parse("port=1,mode=fast")).Message);
 

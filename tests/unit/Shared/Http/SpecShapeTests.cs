@@ -23,7 +23,7 @@ public sealed class SpecShapeTests
     [InlineData("NodeSpec", typeof(NodeSpec), "")]
     [InlineData("NodeDescription", typeof(NodeDescription),
         "UsedRanges TunnelKey WireGuard CallsOut Volumes TunnelMTU HeapLimitBytes Boot CSIInfo FloatingAddresses GlusterFS NeedsVrrp2"
-        + " LacksGlusterServer DeniedPorts PublishAddress")]
+        + " LacksGlusterServer DeniedPorts PublishAddress HostAddresses")]
     [InlineData("Network", typeof(Network), "Version Services")]
     [InlineData("NetworkContainer", typeof(NetworkContainer), "")]
     [InlineData("ImageSummary", typeof(ImageSummary), "VirtualSize")]
