@@ -75,7 +75,7 @@ internal static class PreviewDeploy
         if (reply.PreviewUrl is { } url)
             await call.Shell.Out.WriteLineAsync($"{url}");
         else if (file.ExpireAfter is not null)
-            await call.WarnAsync([$"Preview {stack} has no route, so it has no URL. To reach it, run: orch forward {stack}_SERVICE:PORT"]);
+            await call.WarnAsync([$"Preview {stack} has no HTTP route, so it has no URL. To reach it, run: orch forward {stack}_SERVICE:PORT"]);
     }
 
     private static Parsed<TimeSpan> ParseLifetime(string text)

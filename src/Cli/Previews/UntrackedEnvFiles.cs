@@ -21,9 +21,9 @@ internal sealed class UntrackedEnvFiles(Shell shell, IReadOnlyList<string> named
     /// <summary>The same inputs, in which such files are missing.</summary>
     internal ComposeInputs Withhold(ComposeInputs inputs) => inputs with
     {
-        ReadFile = path => IsWithheld(path) ? null : inputs.ReadFile(path),
-        EnvFiles = inputs.EnvFiles?.Where(file => !IsWithheld(Path.GetFullPath(file.Name, shell.Folder))).ToList(),
-        IsWithheld = IsWithheld,
+        ReadFile = path => LeadsToWithheld(path) ? null : inputs.ReadFile(path),
+        EnvFiles = inputs.EnvFiles?.Where(file => !LeadsToWithheld(Path.GetFullPath(file.Name, shell.Folder))).ToList(),
+        IsWithheld = path => LeadsToWithheld(path),
     };
 
     /// <summary>Names the files that were withheld since the last call.</summary>
@@ -36,6 +36,16 @@ internal sealed class UntrackedEnvFiles(Shell shell, IReadOnlyList<string> named
 
     internal bool IsWithheld(string path) => Path.GetFileName(path.AsSpan()) is Name && File.Exists(path)
         && known.GetOrAdd(Path.GetFullPath(path), full => !IsNamed(full) && !IsTracked(full));
+
+    /// <summary>A file that the stack names is read through its links. A link in a folder travels as a link.</summary>
+    private bool LeadsToWithheld(string path, int links = 0)
+    {
+        if (IsWithheld(path))
+            return true;
+        var isFollowed = links < ProjectFolder.MaxLinks && !IsNamed(Path.GetFullPath(path)) && File.Exists(path);
+        return isFollowed && File.ResolveLinkTarget(path, returnFinalTarget: false) is { } next
+            && LeadsToWithheld(next.FullName, links + 1);
+    }
 
     private bool IsNamed(string path) => named.Any(one => Path.GetFullPath(one, shell.Folder) == path);
 

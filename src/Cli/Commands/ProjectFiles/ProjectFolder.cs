@@ -7,7 +7,7 @@ namespace Orchestrator.Cli.Commands.ProjectFiles;
 /// <summary>The folder of a stack's first file on the client's machine, from which its paths are sent.</summary>
 internal sealed class ProjectFolder(Shell shell, string top)
 {
-    private const int MaxLinks = 40;
+    internal const int MaxLinks = 40;
 
     private uint? owner;
 

@@ -144,6 +144,19 @@ public sealed class PreviewDeployTests : IAsyncLifetime
     }
 
     [Theory]
+    [InlineData("services: {web: {image: web, env_file: app.env}}")]
+    [InlineData("services: {web: {image: web, volumes: ['./app.env:/app.env:ro']}}")]
+    [InlineData("services: {web: {image: web, secrets: [own]}}\nsecrets: {own: {file: app.env}}")]
+    public async Task A_link_does_not_bring_an_untracked_dot_env_into_a_preview(string compose)
+    {
+        await WriteDotEnvAsync("");
+        await File.WriteAllTextAsync(folder["compose.yml"], compose, TestContext.Current.CancellationToken);
+        File.CreateSymbolicLink(folder["app.env"], "other.env");
+        File.CreateSymbolicLink(folder["other.env"], ".env");
+        await AssertRefusedAsync("app.env", "--expire", "7d", "pr-17");
+    }
+
+    [Theory]
     [InlineData("needs the preview's own name", "--expire", "7d")]
     [InlineData("cannot name a preview", "--expire", "7d", "PR_17")]
     [InlineData("--expire: '0' is not a duration from 1s", "--expire", "0", "pr-17")]
