@@ -42,9 +42,11 @@ internal sealed class UntrackedEnvFiles(Shell shell, IReadOnlyList<string> named
     {
         if (IsWithheld(path))
             return true;
-        var isFollowed = links < ProjectFolder.MaxLinks && !IsNamed(Path.GetFullPath(path)) && File.Exists(path);
-        return isFollowed && File.ResolveLinkTarget(path, returnFinalTarget: false) is { } next
-            && LeadsToWithheld(next.FullName, links + 1);
+        if (IsNamed(Path.GetFullPath(path)))
+            return false;
+        var isFollowed = links < ProjectFolder.MaxLinks && File.Exists(path);
+        var next = isFollowed ? File.ResolveLinkTarget(path, returnFinalTarget: false) : null;
+        return next is not null && LeadsToWithheld(next.FullName, links + 1);
     }
 
     private bool IsNamed(string path) => named.Any(one => Path.GetFullPath(one, shell.Folder) == path);

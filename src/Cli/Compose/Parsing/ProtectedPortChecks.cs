@@ -53,7 +53,7 @@ internal static class ProtectedPortChecks
         return port.Protocol == "tcp" && (route.Port is { } routed ? port.TargetPort == routed : guessed.Contains(port.TargetPort));
     }
 
-    /// <summary>The ports whose entries do not say who is meant to connect.</summary>
+    /// <summary>The published ports for which the file names neither an address nor clients.</summary>
     private static IEnumerable<(SourceLocation At, PortConfig Port)> ListUnmeant(ComposeFile file, ComposeService service)
     {
         var body = (file.Source.Find("services")?.Value as MappingNode)?.Find(service.Name)?.Value as MappingNode;

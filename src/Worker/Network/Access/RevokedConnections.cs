@@ -20,7 +20,8 @@ internal sealed class RevokedConnections(AccessPolicy policy, ImmutableArray<Sub
         return policy.FindRefusing(client.Address, server.Address) is not null;
     }
 
-    /// <summary>A socket does not say who has opened it, and a server that shuts down closes its listener first.</summary>
+    /// <summary>Whether the peer has opened the connection. The kernel does not record that.</summary>
+    /// <remarks>A server closes its listener first when it shuts down. The port numbers decide then.</remarks>
     private static bool IsAccepted(IPEndPoint own, IPEndPoint peer, IReadOnlySet<int> listening) =>
         listening.Contains(own.Port) || (own.Port < FirstEphemeralPort && peer.Port >= FirstEphemeralPort);
 }
