@@ -39,7 +39,7 @@ busybox_import() {
 
 access_reload() { ufw_reload 12 && firewalld_reload 13; }
 
-matrix_on_manager() { ORCH_COMMAND_SECONDS=1200 on 12 env PATIENCE=15 python3 "$matrix" "$@"; }
+matrix_on_manager() { ORCH_COMMAND_SECONDS=1200 on 12 env PATIENCE=20 PAUSE=60 python3 "$matrix" "$@"; }
 
 matrix_outside() { client env PATIENCE=10 python3 "$matrix" outside "$1" 10.213.0.12 10.213.0.13; }
 

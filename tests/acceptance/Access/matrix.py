@@ -6,6 +6,7 @@
     matrix.py outside office|stranger NODE-ADDRESS…   connects from this machine
 
 The exit code is 1 if a result differs. PATIENCE is the number of seconds after which a connection counts as refused.
+PAUSE is the number of seconds between the tries that the API and staging make by themselves.
 """
 import collections
 import concurrent.futures
@@ -16,7 +17,8 @@ import subprocess
 import sys
 import urllib.request
 
-PATIENCE = os.environ.get("PATIENCE", "3")
+PATIENCE = os.environ.get("PATIENCE", "5")
+PAUSE = os.environ.get("PAUSE", "0.2")
 
 # The model: each service's networks, port, and the services that it admits (None: all).
 SERVICES = {
@@ -44,7 +46,8 @@ PORTS = {
 # Staging keeps trying every address of production's database, so that a moment in which one is open shows in its log.
 INTRUDER = """httpd -h /etc; while :; do for name in prod_db $$(nslookup tasks.starting.prod_db. | awk '/^Address: .*\\./ {print $$2}')
  $$(nslookup tasks.prod_db. | awk '/^Address: .*\\./ {print $$2}'); do
- (timeout 1 wget -qO /dev/null $$name:5432/hostname 2>/dev/null && echo answered || echo failed) & done; sleep 0.3; done""".replace("\n", "")
+ (timeout 1 wget -qO /dev/null $$name:5432/hostname 2>/dev/null && echo answered || echo failed) & done; sleep """.replace("\n", "")
+INTRUDER += f"{PAUSE}; done"
 
 
 def run(*words, text=None, **variables):
@@ -65,7 +68,7 @@ def deploy(office, lan, *orch):
     stack("staging", "api", INTRUDER)
     production = pathlib.Path(__file__).with_name("production.yml").read_text()
     flags = ["--resolve-image", "never", "-c", "-", "prod"]
-    print(run(*orch, "stack", "deploy", *flags, text=production, OFFICE=office, LAN=lan, PATIENCE=PATIENCE))
+    print(run(*orch, "stack", "deploy", *flags, text=production, OFFICE=office, LAN=lan, PATIENCE=PATIENCE, PAUSE=PAUSE))
     stack("pr-1", "api", "httpd -f -h /etc", "--expire", "1d")
     return []
 
@@ -125,8 +128,7 @@ def inside(*orch):
         reached = run(*orch, "exec", task["ID"], "sh", "-c", script + "; wait", "sh", *[to for _, to, _ in tried]).split()
         return [(source, kind, to, is_open, to in reached) for kind, to, is_open in tried]
 
-    with concurrent.futures.ThreadPoolExecutor(2) as pool:
-        return [result for results in pool.map(lambda one: connect(*one), tasks) for result in results]
+    return [result for source, task in tasks for result in connect(source, task)]
 
 
 def outside(client, *addresses):

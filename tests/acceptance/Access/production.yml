@@ -1,4 +1,4 @@
-# Every service is a web server. The API also asks its database ten times a second, from its first instant.
+# Every service is a web server. The API also asks its database again and again, from its first instant.
 x-server: &server {image: "busybox:latest", init: true, command: [httpd, -f, -h, /etc], networks: [back]}
 services:
   db:
@@ -13,7 +13,7 @@ services:
     command:
       - sh
       - -c
-      - httpd -h /etc; while :; do timeout ${PATIENCE} wget -qO /dev/null db:5432/hostname && echo answered || echo failed; sleep 0.1; done
+      - httpd -h /etc; while :; do timeout ${PATIENCE} wget -qO /dev/null db:5432/hostname && echo answered || echo failed; sleep ${PAUSE}; done
     networks: [back, watch]
     deploy: {replicas: 2}
     x-orch: {allow: [monitoring_prometheus], routes: [{host: api.shop.test, port: 80, tls: false}]}
