@@ -140,6 +140,7 @@ internal sealed record ComposeService
     public IReadOnlyList<ComposeDependency> DependsOn { get; init; } = [];
     public CanaryConfig? Canary { get; init; }
     public bool StableAddresses { get; init; }
+    public ServicePriority? Priority { get; init; }
     public Parsing.ComposeAllow? Allow { get; init; }
 
     /// <summary>For the job of a <c>pre_start</c> hook: the key of its service.</summary>

@@ -1,12 +1,14 @@
 using Orchestrator.Cli.Compose.Merging;
 using Orchestrator.Cli.Compose.Parsing.Services;
 using Orchestrator.Shared.Compose;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Scheduling;
 
 namespace Orchestrator.Cli.Previews;
 
 /// <summary>
-/// Removes backups, standby copies and certificates from the merged document, with the secrets that nothing else uses. So the job that
-/// deploys a preview needs neither their variables nor their files.
+/// Removes backups, standby copies, certificates and a high priority from the merged document, with the secrets that nothing else uses. So
+/// the job that deploys a preview needs neither their variables, nor their files, nor a grant.
 /// </summary>
 internal sealed class PreviewSettingsPlan(PreviewChanges changes)
 {
@@ -22,6 +24,7 @@ internal sealed class PreviewSettingsPlan(PreviewChanges changes)
             .Each("volumes", volume => Edit(volume, Extension, WithoutProtections))
             .Each("services", service => Edit(service, "volumes", mount => Edit(mount, Extension, WithoutProtections)))
             .Each("services", service => Edit(service, Extension, own => Edit(own, RouteParser.Key, WithoutCertificate)));
+        source = Edit(source, Extension, WithoutHighPriority).Each("services", service => Edit(service, Extension, WithoutHighPriority));
         if (source.Find("services") is { } services)
             secrets.ExceptWith(ListSecrets(services.Value, isReference: false));
         return Edit(source, "secrets", all => all with { Entries = all.Entries.RemoveAll(entry => secrets.Contains(entry.Key)) });
@@ -56,6 +59,14 @@ internal sealed class PreviewSettingsPlan(PreviewChanges changes)
         return found.Length == 0 || rest.Find("data") is not null
             ? rest
             : rest.With("data", new ScalarNode(settings.At, "follow", ScalarForm.Quoted));
+    }
+
+    private MappingNode WithoutHighPriority(MappingNode settings)
+    {
+        if (PriorityNames.Parse(ComposeMerge.Text(settings, "priority")) != ServicePriority.High)
+            return settings;
+        changes.Drop("a high priority");
+        return settings.With("priority", new ScalarNode(settings.At, ServicePriority.Normal.ToWireName(), ScalarForm.Quoted));
     }
 
     private MappingNode WithoutCertificate(MappingNode route)

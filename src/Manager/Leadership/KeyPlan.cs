@@ -1,4 +1,5 @@
 using Orchestrator.Manager.Orchestration;
+using Orchestrator.Manager.Preemption.Leadership;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Networking;
 using Orchestrator.Manager.State.Tables;
@@ -53,6 +54,7 @@ internal static class KeyPlan
         VolumeKeyPlan.Add(keys, before, after);
         MigrationKeyPlan.Add(keys, before, after);
         AffinityKeyPlan.Add(keys, before, after);
+        PreemptionKeyPlan.Add(keys, before, after);
         AddEvictions(keys, after);
         if (!ReferenceEquals(before.LeavingNetworks, after.LeavingNetworks))
             keys.AddRange(WorkKey.Networks, Addresses);
@@ -80,6 +82,7 @@ internal static class KeyPlan
         if (before is { JobIteration: not null, IsLive: true } && state.ServiceIndex.Global.TryGetValue(task.ServiceId, out var job)
             && !JobTasks.IsOfPresentRun(job, before) && JobTasks.CountPrevious(state.Tasks, job) == 0)
             keys.Add(new SlotRangeKey(job.Id)); // all nodes have waited for the previous run
+        PreemptionKeyPlan.AddTask(keys, state, before, after);
         VolumeKeyPlan.AddTask(keys, task);
         if (after is null)
             VolumeKeyPlan.AddDeletedTask(keys, state, task);

@@ -1,5 +1,6 @@
 using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.Disks;
+using Orchestrator.Manager.Preemption.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.State.Tasks;
@@ -115,11 +116,12 @@ internal static class MovePlan
         Migrations.Needs(state, task) && state.Nodes.GetValueOrDefault(task.NodeId) is { StopsAllTasks: false };
 
     /// <summary>
-    /// The task's slot can go on at the target without a download. A task that waits for the old one's address cannot do more.
+    /// The task's slot can go on at the target at once. A task that waits for the old one's address cannot do more.
     /// </summary>
     private static bool IsPrepared(VolumeGroup group, ServiceTask task) =>
         !TaskVolumes.MustFollow(group.State, task) || !task.MayRun || task.JobIteration is not null
             || !TaskVolumes.IsReplaced(group.State, task)
         || TaskVolumes.Successors(group.State, task)
+            .Where(next => !PreemptionRules.ListAwaited(group.State, next).Any())
             .Any(next => next.Status is { State: >= TaskState.Ready } or { State: TaskState.New, Err: not null });
 }

@@ -1,3 +1,4 @@
+using Orchestrator.Manager.Preemption.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
@@ -69,9 +70,10 @@ internal static class JobSlotPlan
         };
     }
 
-    /// <summary>The task has begun, and only a reason of its node or its volumes could stop it.</summary>
+    /// <summary>The task has begun, and only its node, its volumes or a preemption could stop it.</summary>
     private static bool MayFinish(ServiceContext context, ServiceTask task) =>
         MayHaveBegun(context, task) && !context.IsLost(task) && !context.IsOnDrainedNode(task)
+        && PreemptionRules.FindPreemptor(context.State, task) is null
         && context.NodeOf(task) is { } node && PlacementConstraint.AllHold(task.Spec.Placement, node)
         && (!TaskVolumes.MustFollow(context.State, task) || TaskVolumes.RunsDuringCopy(context.State, task));
 

@@ -1,3 +1,4 @@
+using Orchestrator.Manager.Preemption.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.State.Tasks;
@@ -63,6 +64,7 @@ internal readonly struct Replacement(Slot slot, ServiceTask task, ReplacementCau
         ReplacementCause.NodeDrained or ReplacementCause.Misplaced =>
             At(MayMove && successor is null && (LeavesAtOnce || FailedReplacement is null)),
         ReplacementCause.Evicted => At(slot.Live.Length == 1),
+        ReplacementCause.Preempted => At(!slot.Others(task).Any()),
         _ => null,
     };
 
@@ -157,6 +159,12 @@ internal readonly struct Replacement(Slot slot, ServiceTask task, ReplacementCau
 
             case ReplacementCause.Evicted:
                 return slot.CreateTask(TaskState.Ready);
+            case ReplacementCause.Preempted:
+                return slot.CreateTask(TaskState.Ready, task) with
+                {
+                    PreemptedBy = PreemptionRules.Name(PreemptionRules.FindPreemptor(Context.State, task)!),
+                    NotBefore = task.NotBefore > Now ? task.NotBefore : null,
+                };
             default:
                 // After a task that ran, the next one is prepared during the delay. A rejected task's delay is over by now.
                 return slot.CreateTask(TaskState.Ready, task) with

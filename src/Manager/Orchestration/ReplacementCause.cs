@@ -11,6 +11,9 @@ internal enum ReplacementCause
     /// </summary>
     Abandoned,
 
+    /// <summary>A prepared task of another service gets its room.</summary>
+    Preempted,
+
     /// <summary>A rebalancing created it, and it may fail to come up on its node. Then the old task keeps the slot.</summary>
     MoveFailed,
 

@@ -1,3 +1,4 @@
+using Orchestrator.Manager.Preemption.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.State.Tasks;
@@ -104,6 +105,7 @@ internal static class ReplacementPlan
     /// <summary>The common case, decided without asking for each cause: the slot's only task has no reason to leave.</summary>
     private static bool IsUndisturbed(Slot slot, ServiceTask task) => !task.Status.State.IsTerminal()
         && slot.Context.Index.EvictingSlots.Count == 0 && !TaskVolumes.MustFollow(slot.Context.State, task)
+        && PreemptionRules.FindPreemptor(slot.Context.State, task) is null
         && (task.NodeId.Value is not { Length: > 0 }
             || (slot.Context.NodeOf(task) is { Status.State: not NodeState.Down, Spec.Availability: not NodeAvailability.Drain } node
                 && node.Status.DataRootFailedAt is null && !AffinityRules.IsLeftBehind(slot.Context.State, task, node.Id)
@@ -117,6 +119,7 @@ internal static class ReplacementPlan
             ReplacementCause.Abandoned => IsAbandoned(slot, task),
             ReplacementCause.Ended => hasEnded || (!isGlobal && HasLeftCluster(context, task)),
             _ when hasEnded => false,
+            ReplacementCause.Preempted => PreemptionRules.FindPreemptor(context.State, task) is not null,
             ReplacementCause.MoveFailed => task.Replaces?.Target is not null && MayFallBack(slot, task),
             ReplacementCause.VolumeMoved => TaskVolumes.MustFollow(context.State, task),
 

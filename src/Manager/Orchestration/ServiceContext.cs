@@ -1,4 +1,5 @@
 using Orchestrator.Manager.Deploys.State;
+using Orchestrator.Manager.Preemption.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
@@ -139,7 +140,7 @@ internal sealed class ServiceContext(ClusterState state, Service service, DateTi
     internal bool IsPrepared(ServiceTask task) =>
         task is { AwaitsHandover: true, Status.State: TaskState.Ready } && HoldsStartOf(task) is null
         && !(task.NotBefore > now) && MayStay(task)
-        && TaskVolumes.AreInPlace(state, task);
+        && TaskVolumes.AreInPlace(state, task) && !PreemptionRules.ListAwaited(state, task).Any();
 
     /// <summary>The task has no reason to leave its node.</summary>
     internal bool MayStay(ServiceTask task) =>

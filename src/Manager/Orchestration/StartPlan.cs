@@ -1,3 +1,4 @@
+using Orchestrator.Manager.Preemption.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Networking;
 using Orchestrator.Manager.State.Tasks;
@@ -9,8 +10,8 @@ using Orchestrator.Shared.SharedFolders;
 namespace Orchestrator.Manager.Orchestration;
 
 /// <summary>
-/// Starts a prepared task when its delay is over, its slot's former task has ended, the services that it depends on are ready, and its
-/// owned volumes are on its node.
+/// Starts a prepared task when its delay is over, its slot's former task has ended, the services that it depends on are ready, its
+/// victims have ended, and its owned volumes are on its node.
 /// </summary>
 internal static class StartPlan
 {
@@ -33,6 +34,11 @@ internal static class StartPlan
                 if (task.Status.State == TaskState.Ready && task.Status.Err != reason)
                     return new() { Explain = new(task.Id, reason, ProblemTypes.TaskAwaitsService.Code) };
                 wake = Decision.Earlier(wake, DependencyConditions.FindEndOfWait(context.State, slot.Service, task));
+            }
+            else if (PreemptionRules.ExplainWait(context.State, task) is { } victims)
+            {
+                if (task.Status.State == TaskState.Ready && task.Status.Err != victims.Text)
+                    return new() { Explain = victims.For(task) };
             }
             else if (MountWaitPlan.Plan(slot, task) is { } wait)
             {

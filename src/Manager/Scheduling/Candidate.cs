@@ -98,7 +98,7 @@ internal sealed class Candidate(CandidateSet set, int number, Node node, NodeUsa
         }
     }
 
-    /// <summary>The opposite of <see cref="Add"/>. It also takes a live task that occupies the node in the state.</summary>
+    /// <summary>The opposite of <see cref="Add"/>. It also takes a task that occupies the node in the state.</summary>
     internal void Remove(ServiceTask task)
     {
         Count(task, -1);
@@ -110,10 +110,12 @@ internal sealed class Candidate(CandidateSet set, int number, Node node, NodeUsa
 
     private void Count(ServiceTask task, int sign)
     {
-        Invariant.Assert(task.IsLive, "the scheduler moves only tasks that are meant to run");
+        Invariant.Assert(set.IsCounted(task), "the scheduler moves only tasks whose resources it counts");
         var reserved = task.Spec.Resources?.Reservations;
         reservedNanoCpus += sign * (reserved?.NanoCpus ?? 0);
         reservedMemory += sign * (reserved?.MemoryBytes ?? 0);
+        if (!task.IsLive)
+            return;
         set.Memory?.Add(this, sign * TaskMemory.Estimate(set.State, task));
         Tasks += sign;
         set.CountsOf(task.ServiceId).Add(this, sign);

@@ -1,4 +1,5 @@
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.Scheduling;
@@ -110,7 +111,20 @@ internal sealed class CandidateSet
         return from;
     }
 
-    private bool IsCounted(ServiceTask task) => countsStopping || task.IsLive;
+    internal bool IsCounted(ServiceTask task) => countsStopping || task.IsLive;
+
+    /// <param name="insteadOf">The tasks of the node that end before this one starts.</param>
+    internal TaskPlacement Assign(ServiceTask task, Candidate node, IReadOnlyList<ServiceTask>? insteadOf = null)
+    {
+        if (insteadOf is null)
+            node.Add(task);
+        else
+            node.AddInsteadOf(task, insteadOf);
+        return new(task.Id, node.Node.Id)
+        {
+            ClusterVolumeIds = ClusterVolumes.Attach(task, node.Node), AssignedGenericResources = node.ResourcesOf(task),
+        };
+    }
 
     private Candidate Create(int number, Node node, NodeTasks tasks) =>
         new(this, number, node, countsStopping ? tasks.Usage : tasks.LiveUsage);

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using Orchestrator.Manager.Preemption.Scheduling;
 using Orchestrator.Manager.SharedFolders.State;
 using Orchestrator.Manager.State.Networking;
 using Orchestrator.Manager.State.Nodes;
@@ -34,15 +35,20 @@ internal sealed record Filter(
     /// <summary>The cause of a task's wait if this filter refuses the most nodes.</summary>
     internal ProblemType Cause { get; init; } = ProblemTypes.TaskUnplaced;
 
+    /// <summary>A preemption can make a node pass this filter.</summary>
+    internal bool IsRoom { get; init; }
+
+    internal bool KeepsStandbyRoom { get; init; }
+
     /// <summary>In the order of checking: a node is counted at the first filter that refuses it.</summary>
     internal static ImmutableArray<Filter> All { get; } =
     [
         new(IsAvailable, (_, n) => $"{Nodes(n)} not available for new tasks")
             { Cause = ProblemTypes.TaskNodesUnavailable },
         new(HasResources, (task, n) => $"insufficient resources on {Nodes(n)}{Wanted(task, n)}")
-            { Cause = ProblemTypes.TaskLacksResources },
+            { Cause = ProblemTypes.TaskLacksResources, IsRoom = true },
         new(HasGenericResources, (task, n) => $"insufficient resources on {Nodes(n)}: {WantedUnits(task, n)}")
-            { Cause = ProblemTypes.TaskLacksResources },
+            { Cause = ProblemTypes.TaskLacksResources, IsRoom = true },
         new(MeetsConstraints, (task, n) => $"scheduling constraints not satisfied on {Nodes(n)}: {Unmet(task, n)}")
             { Cause = ProblemTypes.TaskConstraintsUnmet },
         new(HasPlugins, (task, n) => $"missing plugin on {Nodes(n)}: {string.Join(", ", VolumeDrivers.PluginsOf(task.Spec))}")
@@ -64,6 +70,8 @@ internal sealed record Filter(
         {
             Details = (task, n, set) => $": {AffinityFit.Explain(task, n, set)}", Cause = ProblemTypes.TaskAffinityUnmet,
         },
+        new(StandbyRoom.Tests, (_, n) => $"room is kept for a failover on {Nodes(n)}, unless the job has \"priority: low\"")
+            { Cause = ProblemTypes.TaskLacksResources, IsRoom = true, KeepsStandbyRoom = true },
     ];
 
     private static IEnumerable<NodeTest> IsAvailable(ServiceTask task, CandidateSet nodes)

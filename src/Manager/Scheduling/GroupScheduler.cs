@@ -1,3 +1,4 @@
+using Orchestrator.Manager.Preemption.Scheduling;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Tasks;
@@ -25,6 +26,8 @@ internal sealed class GroupScheduler(ClusterState state)
     /// <summary>The services whose leaving tasks are left out of the candidates' numbers of tasks.</summary>
     private readonly HashSet<ServiceId> discounted = [];
 
+    private PreemptingScheduler? preempting;
+
     /// <summary>For the current group: the number of the service's tasks on each node.</summary>
     private int[] Counts => field ??= new int[state.Nodes.Count];
 
@@ -47,6 +50,8 @@ internal sealed class GroupScheduler(ClusterState state)
         else
             PlaceOnBest(filter, left, now, placed);
         PlaceOnPredecessors(left, group.Pin, _ => true, placed);
+        if (left.Count > 0)
+            (preempting ??= new(candidates, now)).Place(group, left, placed);
         return (left, left.Count == 0 ? null : Explain(left[0], group.Pin));
     }
 
@@ -92,7 +97,7 @@ internal sealed class GroupScheduler(ClusterState state)
             var node = former is { } id ? candidates.Find(id) : null;
             if (node is null || !isInTier(node) || !node.Passes(task))
                 return false;
-            Assign(task, node, placed);
+            placed.Add(candidates.Assign(task, node));
             return true;
         });
 
@@ -102,7 +107,7 @@ internal sealed class GroupScheduler(ClusterState state)
             return;
         var done = 0;
         for (; done < left.Count && Passes(filter, node, candidates.CountsOf(left[done].ServiceId).On(node)); done++)
-            Assign(left[done], node, placed);
+            placed.Add(candidates.Assign(left[done], node));
         left.RemoveRange(0, done);
     }
 
@@ -119,7 +124,7 @@ internal sealed class GroupScheduler(ClusterState state)
         var done = 0;
         for (memory.Begin(); done < left.Count && memory.FindBest(left[done], heap, ranks) is { } best; done++)
         {
-            Assign(left[done], best, placed);
+            placed.Add(candidates.Assign(left[done], best));
             ranks[best.Number] = Passes(filter, best, ++counts[best.Number]) ? ranks[best.Number] + 1 : NodeHeap.Refused;
             heap.RankBest(ranks);
         }
@@ -151,21 +156,9 @@ internal sealed class GroupScheduler(ClusterState state)
             var (node, old) = candidates.Predecessors(task, pin)
                 .FirstOrDefault(p => isInTier(p.Node) && p.Node.PassesInsteadOf(task, p.Old));
             if (node is not null)
-                Assign(task, node, placed, old);
+                placed.Add(candidates.Assign(task, node, old));
             return node is not null;
         });
-
-    private void Assign(ServiceTask task, Candidate node, List<TaskPlacement> placed, IReadOnlyList<ServiceTask>? insteadOf = null)
-    {
-        if (insteadOf is null)
-            node.Add(task);
-        else
-            node.AddInsteadOf(task, insteadOf);
-        placed.Add(new(task.Id, node.Node.Id)
-        {
-            ClusterVolumeIds = candidates.ClusterVolumes.Attach(task, node.Node), AssignedGenericResources = node.ResourcesOf(task),
-        });
-    }
 
     /// <summary>Records the refusal if the node does not pass.</summary>
     private bool Passes(NodeFilter filter, Candidate node, int tasksOfService)

@@ -7,10 +7,13 @@ internal sealed class NodeFilter
 {
     private readonly (int Filter, NodeTest Passes)[] tests;
 
-    internal NodeFilter(ServiceTask task, CandidateSet candidates)
+    /// <param name="includes">Null: all filters.</param>
+    internal NodeFilter(ServiceTask task, CandidateSet candidates, Predicate<Filter>? includes = null)
     {
         Task = task;
-        tests = [.. Filter.All.SelectMany((filter, at) => filter.Prepare(task, candidates).Select(test => (at, test)))];
+        tests = [.. Filter.All.SelectMany((filter, at) => Prepare(filter).Select(test => (at, test)))];
+
+        IEnumerable<NodeTest> Prepare(Filter filter) => includes?.Invoke(filter) == false ? [] : filter.Prepare(task, candidates);
     }
 
     internal ServiceTask Task { get; }

@@ -1,3 +1,4 @@
+using Orchestrator.Manager.Preemption.Scheduling;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Tasks;
@@ -12,14 +13,14 @@ namespace Orchestrator.Manager.Scheduling;
 /// service's placement preferences, of these the one with the fewest tasks of the service, then the one with the fewest tasks at all, then
 /// the first by id. Nodes that lack the measured memory come later (<see cref="MemoryPreference"/>), nodes with a condition after all
 /// others, and nodes on which the slot has failed after those. A task whose slot has local volumes gets only their node
-/// (<see cref="VolumeAffinity"/>).
+/// (<see cref="VolumeAffinity"/>). A task that finds no room may preempt others (<see cref="PreemptingScheduler"/>).
 /// </summary>
 internal static class SchedulePlan
 {
     /// <param name="waiting">Live pending tasks, in any order.</param>
     internal static Decision Plan(ClusterState state, IReadOnlyList<ServiceTask> waiting, DateTimeOffset now)
     {
-        var groups = Order(state, waiting, now);
+        var groups = PriorityOrder.Apply(state, Order(state, waiting, now));
         var tasks = Array.ConvertAll(groups, group => group.Task);
         var scheduler = new GroupScheduler(state);
         var placed = new List<TaskPlacement>(tasks.Length);

@@ -11,6 +11,9 @@ internal sealed class ServiceCounts(BTreeMap<NodeId, int> stored)
 
     internal bool IsEmpty => stored.Count == 0 && added.Values.All(change => change == 0);
 
+    /// <summary>The current plan has placed a task.</summary>
+    internal bool HasGrown => added.Values.Any(change => change > 0);
+
     internal int On(Candidate node) => stored.GetValueOrDefault(node.Node.Id) + added.GetValueOrDefault(node);
 
     internal void Add(Candidate node, int change) => CollectionsMarshal.GetValueRefOrAddDefault(added, node, out _) += change;

@@ -1,3 +1,5 @@
+using Orchestrator.Manager.Preemption.Scheduling;
+using Orchestrator.Manager.Preemption.State;
 using Orchestrator.Manager.Scheduling;
 using Orchestrator.Manager.Standbys;
 using Orchestrator.Manager.Standbys.State;
@@ -28,6 +30,10 @@ internal sealed class NodeChoice(VolumeGroup group)
 
     private CandidateSet StandbyCandidates => field ??= AffinityRules.AreUsed(State) ? CandidateSet.ForStandby(State) : Candidates;
 
+    private VictimRanks Victims => field ??= new(State, lost: []);
+
+    private VictimRanks FailoverVictims => field ??= new(State, [.. group.Volumes.Select(volume => volume.Primary)]);
+
     /// <summary>In the order in which the scheduler would place them.</summary>
     private IReadOnlyList<ServiceTask> Wanted =>
         field ??= AffinityRules.AreUsed(State) ? [.. group.Wanted.OrderBy(task => AffinityRules.Rank(State, task))] : group.Wanted;
@@ -47,14 +53,14 @@ internal sealed class NodeChoice(VolumeGroup group)
     internal bool HasUnplaced => group.Wanted.Any(task => task.Status is { State: TaskState.Pending, Err: not null });
 
     /// <summary>Whether the node can receive the volumes and run all their tasks.</summary>
-    internal bool CanTake(NodeId id) => State.Nodes.TryGetValue(id, out var node) && MayReceive(node) && HasCapacity(id);
+    internal bool CanTake(NodeId id) => State.Nodes.TryGetValue(id, out var node) && MayReceive(node) && HasRoom(id, Victims);
 
     /// <summary>As <see cref="CanKeep"/>, but tasks that have their node need no capacity.</summary>
     internal bool NeedsNoMove(NodeId id) => HasUnplaced ? CanKeep(id) : AllowsStay(id);
 
     /// <summary>Whether the tasks can stay on a node that has their data. They wait for one that is paused, or cannot send it.</summary>
     internal bool CanKeep(NodeId id) => AllowsStay(id)
-        && (State.Nodes[id] is { Spec.Availability: NodeAvailability.Pause } or { DiskFailedAt: not null } || HasCapacity(id));
+        && (State.Nodes[id] is { Spec.Availability: NodeAvailability.Pause } or { DiskFailedAt: not null } || HasRoom(id, Victims));
 
     /// <summary>Whether a task may restart on the node of its data while that is copied away. A drain allows it.</summary>
     internal bool CanRestartOn(NodeId id) => State.Nodes.GetValueOrDefault(id) is
@@ -64,7 +70,7 @@ internal sealed class NodeChoice(VolumeGroup group)
     /// <summary>
     /// The best node that can take the group. Of those with the memory, a standby comes first, because it has most of the data. The rest is
     /// the scheduler's order, with the volumes that are on their way to a node counted as tasks. It passes over all nodes, once for each
-    /// move.
+    /// move. A node on which the tasks would have to preempt others comes last.
     /// </summary>
     internal NodeId? FindTarget(IReadOnlyCollection<NodeId> excluded)
     {
@@ -77,7 +83,9 @@ internal sealed class NodeChoice(VolumeGroup group)
             .ThenBy(node => byZone[Zone(node)].Sum())
             .ThenBy(node => TasksOfServices(node.Id) + Arriving(node.Id).Count(IsOfServices))
             .ThenBy(node => Candidates.Find(node.Id)!.Tasks + Arriving(node.Id).Count());
-        return PreferMemory(ordered.Where(node => HasCapacity(node.Id)), (a, b) => Tier(a) == Tier(b));
+        return Best(ranks: null) ?? Best(Victims);
+
+        NodeId? Best(VictimRanks? ranks) => PreferMemory(ordered.Where(node => HasRoom(node.Id, ranks)), (a, b) => Tier(a) == Tier(b));
 
         (bool, bool) Tier(Node node) => (IsImpaired(node), avoided.Contains(node.Id));
     }
@@ -97,6 +105,7 @@ internal sealed class NodeChoice(VolumeGroup group)
                 && !volume.FormerCopies.Any(copy => copy.Node == node.Id && copy.KeptAs is null))
             .OrderBy(node => StandbyRank(node, kept))
             .ThenBy(IsImpaired)
+            .ThenBy(node => !HasRoom(node.Id, ranks: null, StandbyCandidates))
             .ThenBy(node => zones.Count(zone => zone == Zone(node)))
             .ThenBy(node => TasksOfServices(node.Id))
             .ThenBy(node => State.VolumeIndex.OnNode(node.Id).Count());
@@ -118,7 +127,7 @@ internal sealed class NodeChoice(VolumeGroup group)
     }
 
     /// <summary>Whether the scheduler could place all tasks of the group on the node after a failover.</summary>
-    internal bool CanRun(Node node) => group.IsAllowedOn(node) && HasCapacity(node.Id, StandbyCandidates);
+    internal bool CanRun(Node node) => group.IsAllowedOn(node) && HasRoom(node.Id, FailoverVictims, StandbyCandidates);
 
     private bool IsImpaired(Node node) => Candidates.Find(node.Id)!.IsImpaired;
 
@@ -182,18 +191,30 @@ internal sealed class NodeChoice(VolumeGroup group)
     /// <summary>
     /// Whether the wanted tasks pass the scheduler's filters in place of the live tasks that their slots have on the node.
     /// </summary>
-    private bool HasCapacity(NodeId id, CandidateSet? candidates = null)
+    /// <param name="ranks">Null: without a preemption.</param>
+    private bool HasRoom(NodeId id, VictimRanks? ranks, CandidateSet? candidates = null)
     {
-        var node = (candidates ?? Candidates).Find(id)!;
-        var present = group.Wanted.SelectMany(task => State.Tasks.InSlot(task.ServiceId, new(task.Slot)))
+        candidates ??= Candidates;
+        var node = candidates.Find(id)!;
+        var absent = group.Wanted.SelectMany(task => State.Tasks.InSlot(task.ServiceId, new(task.Slot)))
             .Where(task => task.IsLive && task.OccupiesNode && task.NodeId == id).ToList();
-        present.ForEach(node.Remove);
+        absent.ForEach(node.Remove);
         var added = 0;
-        for (; added < Wanted.Count && node.Passes(Wanted[added]); added++)
+        for (; added < Wanted.Count && (node.Passes(Wanted[added]) || Preempt(Wanted[added])); added++)
             node.Add(Wanted[added]);
         foreach (var task in Wanted.Take(added))
             node.Remove(task);
-        present.ForEach(node.Add);
+        absent.ForEach(node.Add);
         return added == group.Wanted.Count;
+
+        bool Preempt(ServiceTask task)
+        {
+            if (ranks is null || Claim.For(State, task) is not { } claim)
+                return false;
+            var victims = new VictimChoice(candidates, ranks, task, claim).Find(node, absent)?.ConvertAll(victim => victim.Task);
+            victims?.ForEach(node.Remove);
+            absent.AddRange(victims ?? []);
+            return victims is not null;
+        }
     }
 }

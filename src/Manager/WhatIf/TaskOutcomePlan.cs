@@ -21,7 +21,12 @@ internal static class TaskOutcomePlan
             from task in run.Before.Tasks.OfService(service.Id)
             where task.IsServing && run.After.Tasks.Find(task.Id) is not { IsLive: true }
             select (task.ServiceId, Slot: SlotId.For(task));
-        return [.. leaving.Union(scaled).Union(following).Select(slot => Judge(run, slot.ServiceId, slot.Slot)).OfType<SlotOutcome>()];
+        var preempted =
+            from change in run.After.Tasks.ChangesSince(run.Before.Tasks)
+            where change is { Before: null, After.PreemptedBy: not null }
+            select (change.After!.ServiceId, Slot: SlotId.For(change.After));
+        var slots = leaving.Union(scaled).Union(following).Union(preempted);
+        return [.. slots.Select(slot => Judge(run, slot.ServiceId, slot.Slot)).OfType<SlotOutcome>()];
     }
 
     /// <summary>Null: the slot stays as it is.</summary>
@@ -39,6 +44,8 @@ internal static class TaskOutcomePlan
             return null;
         if (live.Find(task => task.IsServing && !run.After.NodeIndex.Drained.ContainsKey(task.NodeId)) is { } next)
             return Outcome(from is null ? WhatIfTaskOutcome.Starts : WhatIfTaskOutcome.Moves, null, run.Hostname(next.NodeId));
+        if (live is [.., { PreemptedBy: { } preemptor, OccupiesNode: false } waiting] && waiting.Id != old?.Id)
+            return Outcome(WhatIfTaskOutcome.Waits, $"it is preempted by {preemptor}, and no other node has room");
         if (slot.Number == 0)
             return Outcome(WhatIfTaskOutcome.Stops, "a global service's task stays with its node");
         if (run.Scenario.Scales(id) && !ServiceTasks.IsHeld(run.After.Tasks.InSlot(id, slot)))

@@ -66,6 +66,7 @@ internal sealed class RecoveredService(ServiceSpec service, RecoveredFile file)
                 .Add(ScheduleOptions.Table, service, file).Add(AutoscaleOptions.Table, service, file)
                 .Add("placement", new YamlMap().Add("with", own.Placement?.With).Add("apart", own.Placement?.Apart))
                 .Add("allow", service.Orch?.Allow.Select(file.Service))
+                .Add("priority", service.Orch is { Priority: not ServicePriority.Normal and var priority } ? priority.ToWireName() : null)
                 .Add("run", Run())
                 .Add("timeout", service.Orch?.Timeout > TimeSpan.Zero ? service.Orch.Timeout : null)
                 .Add("addresses", service.Orch?.StableAddresses == true ? KeptAddresses.Stable : null));

@@ -32,6 +32,8 @@ public sealed record ServiceExtension
     /// <summary>The only other services that may connect: see <see cref="AllowedServices"/>. Empty: all on its networks.</summary>
     public IReadOnlyList<string> Allow { get; init => field = value ?? []; } = [];
 
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public ServicePriority Priority { get; init; }
+
     /// <summary>The job runs to its end before a deploy changes any other service of the stack.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool RunsBeforeDeploy { get; init; }
 
@@ -46,8 +48,17 @@ public sealed record ServiceExtension
     public bool IsEmpty => this is
     {
         DependsOn.Count: 0, Canary: null, Schedule: null, Autoscale: null, StableAddresses: false, Routes.Count: 0, RunsBeforeDeploy: false,
-        RunsAtEveryDeploy: null, Timeout.Ticks: 0, Allow.Count: 0,
+        RunsAtEveryDeploy: null, Timeout.Ticks: 0, Allow.Count: 0, Priority: ServicePriority.Normal,
     };
+}
+
+/// <summary>A task that finds no room preempts tasks of a lower priority.</summary>
+[JsonNames]
+public enum ServicePriority
+{
+    [JsonStringEnumMemberName("low")] Low = -1,
+    [JsonStringEnumMemberName("normal")] Normal = 0,
+    [JsonStringEnumMemberName("high")] High = 1,
 }
 
 /// <summary>The canary of a service's updates: the new version runs in some slots first, and the others wait.</summary>

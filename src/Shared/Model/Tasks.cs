@@ -91,6 +91,12 @@ public sealed record ServiceTask
     /// <summary>Set when the task is prepared while the slot's old task still serves, and must not run beside it.</summary>
     public TaskHandover? Handover { get; init; }
 
+    /// <summary>The tasks of its node whose room it gets. It starts when they have ended. Null instead of an empty list.</summary>
+    public IReadOnlyList<TaskId>? Preempts { get; init; }
+
+    /// <summary>The name of the task that has preempted the slot's task before this one, such as <c>shop_db.1</c>.</summary>
+    public string? PreemptedBy { get; init; }
+
     /// <summary>The nodes on which the slot's earlier tasks of this template could not start; null instead of an empty list.</summary>
     public IReadOnlyList<NodePenalty>? Penalties { get; init; }
 

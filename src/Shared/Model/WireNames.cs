@@ -20,6 +20,8 @@ public static class WireNames
 
     public static string ToWireName(this RunState state) => SnakeCase(state.ToString());
 
+    public static string ToWireName(this ServicePriority priority) => SnakeCase(priority.ToString());
+
     public static string ToWireName(this RunOverlap overlap) => SnakeCase(overlap.ToString());
 
     public static string ToWireName(this ContainerRunState state) => SnakeCase(state.ToString());

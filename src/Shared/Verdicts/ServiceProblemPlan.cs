@@ -38,6 +38,7 @@ public static class ServiceProblemPlan
             ProblemSubject.For(service),
             ("error", usual.Error), (effect, effect == "running" ? counts.RunningTasks : true), ("desired", counts.DesiredTasks),
             ("slot", usual.Slot), ("slots", slots.Count),
+            ("preemptor", usual.Newest.Status.State == TaskState.Pending ? usual.Newest.PreemptedBy : null),
             ("together", usual.Error.Contains(ReplicaSharing.Advice, StringComparison.Ordinal)), // a volume keeps them from other nodes
             ("times", slots.Max(slot => Math.Max(slot.Failures.Count, StreakOf(slot)?.Count ?? 0))),
             ("task", usual.Failures is [var last, ..] ? last.Id.Value : null),

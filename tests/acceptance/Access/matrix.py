@@ -50,11 +50,12 @@ INTRUDER = """httpd -h /etc; while :; do for name in prod_db $$(nslookup tasks.s
 INTRUDER += f"{PAUSE}; done"
 
 
-def run(*words, text=None, **variables):
-    done = subprocess.run(words, input=text, capture_output=True, text=True, env=os.environ | variables, check=False)
-    if done.returncode != 0:
-        sys.exit(f"{' '.join(words)[:300]}: {done.stdout}{done.stderr}")
-    return done.stdout
+def run(*words, text=None, attempts=1, **variables):
+    for _ in range(attempts):
+        done = subprocess.run(words, input=text, capture_output=True, text=True, env=os.environ | variables, check=False)
+        if done.returncode == 0:
+            return done.stdout
+    sys.exit(f"{' '.join(words)[:300]}: {done.stdout}{done.stderr}")
 
 
 def deploy(office, lan, *orch):
@@ -125,7 +126,8 @@ def inside(*orch):
     def connect(source, task):
         tried = list(targets(source, task))
         script = f'for to; do timeout {PATIENCE} wget -qO /dev/null --header "Host: api.shop.test" "http://$to/hostname" && echo "$to" & done'
-        reached = run(*orch, "exec", task["ID"], "sh", "-c", script + "; wait", "sh", *[to for _, to, _ in tried]).split()
+        command = ["sh", "-c", script + "; wait", "sh", *[to for _, to, _ in tried]]
+        reached = run(*orch, "exec", task["ID"], *command, attempts=5).split()  # an emulated node may be late for an exec
         return [(source, kind, to, is_open, to in reached) for kind, to, is_open in tried]
 
     return [result for source, task in tasks for result in connect(source, task)]

@@ -49,6 +49,15 @@ internal static class TaskCases
             await lab.DeployWebAsync("deploy: {placement: {constraints: [node.hostname==host2]}, restart_policy: {condition: none}}");
             lab.Cluster.Hosts.Single(host => host.Id.Value == "host2").PowerOff();
         }),
+        Shows(TaskPreempts, "waits for app_batch", async lab =>
+        {
+            const string Reserving = Sleeper + ", deploy: {placement: {constraints: [node.hostname==host2]}, resources: {reservations: {cpus: 3}}}";
+            lab.Describe("host2", node => node with { Resources = new() { NanoCpus = 4_000_000_000 } });
+            const string Batch = $"batch: {{{Reserving}, x-orch: {{priority: low}}}}";
+            await lab.DeployAsync(Batch);
+            lab.Cluster.StopsHang = true;
+            await lab.DeployAsync($"{Batch}, web: {{{Reserving}}}");
+        }),
         Shows(TaskAwaitsService, "waits for", lab =>
         {
             const string Database = $"db: {{{Sleeper}, healthcheck: {{test: [CMD, 'false']}}}}";

@@ -31,6 +31,9 @@ internal sealed class SimulatedCluster
 
     internal List<SimulatedHost> Hosts { get; }
 
+    /// <summary>Every task that has to stop takes for ever to do so.</summary>
+    internal bool StopsHang { get; set; }
+
     /// <summary>Gives the status that a node reports for a task instead of running it; null: the task runs.</summary>
     internal Func<ServiceTask, ServiceTaskStatus?> TaskFault { get; set; } = _ => null;
 

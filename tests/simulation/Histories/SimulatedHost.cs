@@ -151,7 +151,7 @@ internal sealed class SimulatedHost(SimulatedCluster cluster, NodeId id)
     private async Task<ServiceTaskStatus?> AdvanceAsync(ServiceTask task)
     {
         if (task.DesiredState > TaskState.Running)
-            return Status(TaskState.Shutdown);
+            return cluster.StopsHang ? null : Status(TaskState.Shutdown);
         if (task.DesiredState == TaskState.Running && cluster.TaskFault(task) is { } fault)
             return (fault.State, fault.Err) == (task.Status.State, task.Status.Err) ? null : fault with { Timestamp = Now };
         if (!Containers.TryGetValue(task.Id, out var container))

@@ -28,7 +28,7 @@ internal sealed class DeployRules
 
     /// <summary>A task that awaits its handover shares the reservation of the tasks that end before it starts.</summary>
     internal static void NoNodeIsOverbooked(ClusterState state) => Assert.All(state.Nodes.Values, node => Assert.InRange(
-        state.Tasks.OnNode(node.Id).Where(t => t.OccupiesNode && (t.Handover is null || MayRun(t)))
+        state.Tasks.OnNode(node.Id).Where(t => t.OccupiesNode && (t is { Handover: null, Preempts: null } || MayRun(t)))
             .Sum(t => t.Spec.Resources?.Reservations?.MemoryBytes ?? 0),
         0, node.Description!.Resources.MemoryBytes));
 

@@ -61,9 +61,10 @@ internal static class JobRules
             "a cancelled run is not retried", Describe(state, task));
     }
 
-    /// <summary>The job is removed, its schedule's own limits have ended the run, or the task cannot stay on its node.</summary>
+    /// <summary>The job is removed, its schedule's own limits have ended the run, or the task cannot keep its place.</summary>
     private static bool MustStop(ClusterState state, ServiceTask task) => state.Services[task.ServiceId] is var job
         && (job.PendingDelete || TaskVolumes.MustFollow(state, task)
+            || state.Tasks.OnNode(task.NodeId).Any(other => other.Preempts?.Contains(task.Id) == true)
             || job.ScheduleStatus?.Runs.FirstOrDefault(run => run.JobIteration == task.JobIteration)
                 is { State: RunState.TimedOut or RunState.Replaced }
             || state.Nodes.GetValueOrDefault(task.NodeId) is not { Status.State: not NodeState.Down } node

@@ -19,6 +19,7 @@ internal sealed class PlanningRun
 {
     private const int Events = 60;
     private const int MaxTurns = 50;
+    private const int QuietRounds = 60;
 
     private readonly SeededRandom random;
     private readonly IdSource ids;
@@ -52,6 +53,12 @@ internal sealed class PlanningRun
     /// <summary>Whether an operator also rebalances, whenever a task can move.</summary>
     internal bool Rebalances { get; init; }
 
+    /// <summary>Whether all services reserve room, and some have priorities.</summary>
+    internal bool IsFull { get; init; }
+
+    /// <summary>The number of tasks that were chosen as victims.</summary>
+    internal int Victims { get; private set; }
+
     /// <summary>The states that moves have reached.</summary>
     internal HashSet<RebalanceMoveState> MoveStates { get; init; } = [];
 
@@ -64,10 +71,11 @@ internal sealed class PlanningRun
         var volumes = HasClusterVolumes ? new ClusterVolumeEvents(random, ids, () => (state, now), Apply) : null;
         var jobs = HasJobs ? new JobEvents(random, ids) : null;
         var folder = HasSharedFolder ? new SharedFolderEvents(random) : null;
+        var full = IsFull ? new FullClusterEvents(random) : null;
         for (var i = 0; i < Events; i++)
         {
             var next = events.Next(state, now);
-            Apply(volumes?.Adapt(next) ?? folder?.Adapt(next) ?? next);
+            Apply(volumes?.Adapt(next) ?? folder?.Adapt(next) ?? full?.Adapt(next) ?? next);
             volumes?.Step();
             if (folder is not null)
                 Apply(folder.Next(state, now));
@@ -84,6 +92,25 @@ internal sealed class PlanningRun
         }
 
         Settle();
+        if (IsFull)
+            AssertPreemptionsEnd();
+    }
+
+    /// <summary>Left alone with sound nodes, no services preempt each other in turn. A scheduled job would start again and again.</summary>
+    private void AssertPreemptionsEnd()
+    {
+        foreach (var job in state.Services.Values.Where(service => service.ScheduleStatus is not null))
+            Apply(new RemoveService(job.Id) { At = now });
+        var earlier = 0;
+        for (var round = 0; round < QuietRounds; round++)
+        {
+            earlier = round == QuietRounds * 3 / 4 ? Victims : earlier;
+            Apply(RandomEvents.Activate(state, now));
+            Apply(events.Report(state, now, share: 100, failures: 0));
+            Wait(TimeSpan.FromSeconds(30));
+        }
+
+        Assert.Equal(earlier, Victims);
     }
 
     /// <summary>Only services whose tasks all serve are moved, so the nodes get some time first.</summary>
@@ -128,6 +155,7 @@ internal sealed class PlanningRun
 
             var turn = new Turn(decision.Commands) { At = now };
             JobRules.Check(state, turn, queue.State);
+            Victims += PriorityRules.CheckVictims(state, queue.State);
             if (random.Chance(10))
                 Apply(events.Next(state, now));
             if (turn.Steps.Count > 0 && random.Chance(95))
@@ -175,6 +203,7 @@ internal sealed class PlanningRun
 
         // The promises of a loop at rest, stated without the plans.
         DeployRules.NoNodeIsOverbooked(state);
+        PriorityRules.NoTaskWaitsForALowerPriority(state);
         AssertAddressesAreExclusive();
         SharedFolderInvariants.ClientsCoverTasks(state);
         foreach (var service in state.Services.Values.Where(s => !s.PendingDelete))

@@ -7,6 +7,8 @@ public sealed class PlanningTests
 {
     public static TheoryData<ulong[]> Batches => [.. Seeds.Take(300).Chunk(150)];
 
+    public static TheoryData<ulong[]> FullBatches => [.. Seeds.Take(1000).Chunk(250)];
+
     [Theory]
     [MemberData(nameof(Batches))]
     [InlineData(new ulong[] { 12009052 })] // a node leaves during a handover
@@ -34,6 +36,19 @@ public sealed class PlanningTests
         var states = new HashSet<RebalanceMoveState>();
         Run(Seeds.Take(80), seed => new(seed) { Rebalances = true, MoveStates = states });
         Assert.True(!Seeds.IncludeDefault || states.Count == Enum.GetValues<RebalanceMoveState>().Length, string.Join(' ', states));
+    }
+
+    [Theory]
+    [MemberData(nameof(FullBatches))]
+    public void In_a_full_cluster_no_task_waits_while_a_lower_priority_holds_its_room(ulong[] seeds)
+    {
+        var runs = new List<PlanningRun>();
+        Run(seeds, seed =>
+        {
+            runs.Add(new(seed) { IsFull = true });
+            return runs[^1];
+        });
+        Assert.True(!Seeds.IncludeDefault || runs.Sum(run => run.Victims) > seeds.Length);
     }
 
     private static void Run(IEnumerable<ulong> seeds, Func<ulong, PlanningRun> create)

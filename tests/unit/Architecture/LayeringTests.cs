@@ -182,6 +182,8 @@ public sealed partial class LayeringTests
     [InlineData("Backups")]
     [InlineData("SharedFolders")]
     [InlineData("Disks")]
+    [InlineData("Preemption/Scheduling")]
+    [InlineData("Preemption/State")]
     [InlineData("Previews")]
     [InlineData("ProjectFiles/State")]
     [InlineData("Images")]
@@ -223,8 +225,8 @@ public sealed partial class LayeringTests
     private static string InRules(string name) => RuleFolder().Replace(name, "Orchestrator.Shared.Rules.");
 
     [GeneratedRegex(
-        @"^Orchestrator\.Manager\.(?<subject>Access|Backups|Deploys|Disks|Moves|Previews|ProjectFiles|Routes|SharedFolders|Standbys|Users"
-        + @"|Volumes)\."
+        @"^Orchestrator\.Manager\.(?<subject>Access|Backups|Deploys|Disks|Moves|Preemption|Previews|ProjectFiles|Routes|SharedFolders"
+        + @"|Standbys|Users|Volumes)\."
         + @"((?<layer>Acme|Api|Changes|Csi|Dispatch|DnsRecords|Leadership|Orchestration|Problems|Resolution|Scheduling|State)\.)?",
         RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex SubjectLayer();

@@ -99,6 +99,8 @@ internal sealed class ServiceText
             Line($"Allow:\t\t{string.Join(' ', allowed)}");
         Block("Routes:", RouteLabels.Effective(spec, null).Routes.Select(route => $" {route.Host}{route.Path}" + string.Concat(
             RouteText.Options(route).Where(option => option.Key is not ("host" or "path")).Select(o => $"\n  {o.Key} = {o.Value}"))));
+        if (spec.Orch is { Priority: not ServicePriority.Normal and var priority })
+            Line($"Priority:\t{priority.ToWireName()}");
         if (spec.Orch?.StableAddresses == true)
             Line("Addresses:\tstable");
         Health(" Healthcheck:", spec.TaskTemplate.ContainerSpec?.Healthcheck);

@@ -48,7 +48,7 @@ internal sealed record TaskRow(ServiceTask Task, string Name, string Node, bool 
         return rows;
     }
 
-    /// <summary>Docker's table. It has further columns for a task's next attempt, its rebalancing and its clean start.</summary>
+    /// <summary>Docker's table. It has further columns for a task's next attempt, its rebalancing or preemption, and its clean start.</summary>
     internal static Listing<TaskRow> Listing(IReadOnlyList<TaskRow> rows, bool noTrunc, DateTimeOffset now) => new(
         [
             new("ID", "ID", r => CellFormat.Id(r.Task.Id.Value, noTrunc)),
@@ -79,15 +79,17 @@ internal sealed record TaskRow(ServiceTask Task, string Name, string Node, bool 
                 OnTerminal = r => r.Task.Status.CleanStart is { } why ? $"started with the image's files: {why}" : "",
                 Severity = _ => Severity.Faint,
             },
-            new("Moved", "MOVED", r => r.Task.Replaces?.Reason ?? "") { Severity = _ => Severity.Faint },
+            new("Moved", "MOVED", r => Moved(r.Task) ?? "") { Severity = _ => Severity.Faint },
         ],
         ["ID", "Name", "Image", "Node", "DesiredState", "CurrentState", "Error", "Ports",
             .. rows.Any(r => NextAttempt(r.Task, now).Length > 0) ? new[] { "NextAttempt" } : [],
             .. rows.Any(r => r.Task.Status.CleanStart is not null) ? new[] { "CleanStart" } : [],
-            .. rows.Any(r => r.Task.Replaces?.Reason is not null) ? new[] { "Moved" } : []])
+            .. rows.Any(r => Moved(r.Task) is not null) ? new[] { "Moved" } : []])
     {
         Terminal = new() { Optional = ["DesiredState", "Image", "ID", "Ports"], Errors = ["Error", "NextAttempt", "CleanStart", "Moved"] },
     };
+
+    private static string? Moved(ServiceTask task) => task.PreemptedBy is { } name ? $"preempted by {name}" : task.Replaces?.Reason;
 
     private static string State(ServiceTask task, DateTimeOffset now) =>
         $"{task.Status.State} {Humanized.Ago(task.Status.Timestamp, now).ToLowerInvariant()}";

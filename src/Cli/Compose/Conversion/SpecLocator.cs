@@ -82,6 +82,7 @@ internal sealed class SpecLocator(ComposeFile file, string stack)
         ("Orch.RunsBeforeDeploy", ["x-orch.run"]),
         ("Orch.RunsAtEveryDeploy", ["x-orch.run"]),
         ("Orch.Allow", ["x-orch.allow"]),
+        ("Orch.Priority", ["x-orch.priority"]),
         ("Orch.Timeout", ["x-orch.timeout"]),
         ("Orch.StableAddresses", ["x-orch.addresses"]),
         ("Labels", ["deploy.labels"]),

@@ -163,6 +163,7 @@ internal static class StackConversion
         Canary = service.Canary,
         Allow = service.Allow?.ListNames(stack, service.Name) ?? [],
         StableAddresses = service.StableAddresses,
+        Priority = service.Priority ?? ServicePriority.Normal,
         RunsBeforeDeploy = service.RunsBeforeDeploy,
         RunsAtEveryDeploy = service.RunsAtEveryDeploy,
         Timeout = service.Timeout,

@@ -38,6 +38,7 @@ internal sealed class ComposeFileParser(ParserContext context)
             CheckNetworks(services, networks);
             services = [.. services.Select(new MacAddressRule(networks, problems).Apply)];
             services = new PreStartJobs(context, services, volumes).Add();
+            services = [.. services.Select(service => service with { Priority = service.Priority ?? own.Priority })];
             CountUses(services, volumes, networks, [.. secrets, .. configs]);
             services = MigrationDependencies.Add(new DependencyChecks(leftOut, problems).Check(services));
             PeerReferences.Check(services, leftOut, problems);

@@ -2,6 +2,7 @@ using Orchestrator.Cli.Compose.Parsing.Services;
 using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Networking;
+using Orchestrator.Shared.Scheduling;
 using Orchestrator.Shared.Settings;
 using Orchestrator.Shared.Volumes;
 
@@ -13,6 +14,9 @@ internal sealed record StackExtension(DeployFailureAction? OnFailure, bool IsPro
     internal Dialect? Dialect { get; init; }
 
     internal bool PinsImages { get; init; }
+
+    /// <summary>That of the services which state none.</summary>
+    internal ServicePriority? Priority { get; init; }
 }
 
 /// <summary>
@@ -29,6 +33,7 @@ internal static class ExtensionParser
         var action = map.OneOf("on_failure", "rollback", "pause");
         var dialect = Dialect.Find(map.OneOf("dialect", Dialect.Compose.Name, Dialect.Swarm.Name));
         var pinsImages = map.OneOf("images", "pinned", "follow") == "pinned";
+        var priority = ReadPriority(map);
         var isProtected = map.Flag("protected") == true;
         var volumes = VolumeExtensionParser.Read(map, "volumes");
         foreach (var setting in volumes.Where(pair => VolumeLabels.NamesCommand(pair.Key)).Select(pair => pair.Value))
@@ -36,7 +41,7 @@ internal static class ExtensionParser
         map.Close();
         return new(action switch { null => null, "pause" => DeployFailureAction.Pause, _ => DeployFailureAction.Rollback }, isProtected, volumes)
         {
-            Dialect = dialect, PinsImages = pinsImages,
+            Dialect = dialect, PinsImages = pinsImages, Priority = priority,
         };
     }
 
@@ -49,6 +54,7 @@ internal static class ExtensionParser
         {
             Routes = RouteParser.Read(map),
             Allow = AllowParser.ReadServices(map),
+            Priority = ReadPriority(map),
             Canary = SettingParser.Read(map, CanaryOptions.Table),
             Schedule = SettingParser.Read(map, ScheduleOptions.Table),
             Autoscale = SettingParser.Read(map, AutoscaleOptions.Table),
@@ -81,6 +87,8 @@ internal static class ExtensionParser
             RestartPolicy = service.RestartPolicy is { MaxAttempts: > 0 } limited ? limited : new() { Condition = RestartCondition.None },
         };
     }
+
+    private static ServicePriority? ReadPriority(MapReader map) => PriorityNames.Parse(map.OneOf("priority", PriorityNames.All));
 
     private static ComposeService WithMemberSettings(MapReader map, ComposeService service) => service with
     {

@@ -49,6 +49,7 @@ export function open(view) {
             }),
             status.Err && h('p.problem', status.Err),
             task.Relief?.Reason && h('p.note', capitalized(task.Relief.Reason)),
+            task.PreemptedBy && h('p.note', `The task before this one was preempted by ${task.PreemptedBy}`),
             next && h('p.away', 'Replaced by ',
                 h('a', { href: taskPath(next.ID) }, `${taskName(next)}, which is ${next.Status.State}`)),
             status.ContainerStatus?.ContainerID

@@ -1,3 +1,4 @@
+using Orchestrator.Manager.Preemption.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Images;
 using Orchestrator.Manager.State.Nodes;
@@ -19,8 +20,6 @@ namespace Orchestrator.Manager.Standbys.State;
 /// </summary>
 internal static class FailoverRules
 {
-    private const int MaxNamedHolders = 3;
-
     /// <summary>A daemon's restart takes less, together with the first leases after it.</summary>
     private static readonly TimeSpan MaxSuspension = TimeSpan.FromMinutes(1);
 
@@ -62,6 +61,14 @@ internal static class FailoverRules
             .FirstOrDefault(blocker => blocker is not null);
     }
 
+    /// <summary>The blocker is a standby that cannot run the tasks. A promotion would then lose writes, and start nothing.</summary>
+    internal static bool IsBlockedByFit(ClusterState state, OwnedVolume volume)
+    {
+        var unit = Unit(new(state, volume), volume);
+        var standby = Candidates(state, volume).FirstOrDefault();
+        return standby is not null && FindUncopied(unit) is null && unit.Exists(other => other.UnfitStandbys.Contains(standby.Id));
+    }
+
     private static string ExplainUnfit(ClusterState state, List<OwnedVolume> unit, Node standby)
     {
         if (!NodeFit.TakesVolumes(standby))
@@ -75,19 +82,24 @@ internal static class FailoverRules
             from other in AffinityRules.ListExclusive(state, service)
             where state.Tasks.IndexFor(other.Id).LiveByNode.ContainsKey(standby.Id)
             select $"it runs {other.Spec.Name}, which is apart from {service.Spec.Name}. Add a node{AdviseToMove(state, other)}";
-        return conflicts.FirstOrDefault() ?? ExplainShortage(state, standby.Id);
+        return conflicts.FirstOrDefault() ?? ExplainShortage(state, unit, standby.Id);
     }
 
-    /// <summary>Names the services that hold the node's reserved resources or host ports.</summary>
-    private static string ExplainShortage(ClusterState state, NodeId standby)
+    /// <summary>Names the tasks that hold a host port of the volumes' tasks, or else those whose room these may not preempt.</summary>
+    private static string ExplainShortage(ClusterState state, List<OwnedVolume> unit, NodeId standby)
     {
-        var holders = state.Tasks.OnNode(standby).Where(task => task.OccupiesNode)
-            .Where(task => task is { Spec.Resources.Reservations: not null } or { HostPorts.Count: > 0 })
-            .CountBy(task => task.ServiceId).OrderByDescending(tasks => tasks.Value)
-            .Select(tasks => state.Services.GetValueOrDefault(tasks.Key)?.Spec.Name).OfType<string>().Take(MaxNamedHolders).ToList();
+        var wanted = new VolumeGroup(state, unit[0]).Writers.Wanted;
+        var present = state.Tasks.OnNode(standby).Where(task => task is { IsLive: true, OccupiesNode: true }).ToList();
+        var ports = wanted.SelectMany(task => task.HostPorts).ToList();
+        if (present.FindAll(task => task.HostPorts.Any(port => ports.Exists(port.ConflictsWith))) is [_, ..] listeners)
+            return $"their host ports are in use by {PreemptionRules.Name(listeners)}. Move those, or add a node";
+        var ranks = new VictimRanks(state, [unit[0].Primary]);
+        var claims = wanted.Select(task => Claim.For(state, task)).OfType<Claim>().ToList();
+        var holders = present.FindAll(task => PreemptionRules.Reserves(task.Spec) && claims.All(claim => ranks.Find(claim, task) is null));
         return holders.Count == 0
             ? "it lacks the resources that they reserve"
-            : $"it has no room for them beside {string.Join(", ", holders)}. Scale those down, or add a node";
+            : $"it has no room for them beside {PreemptionRules.Name(holders)}. "
+                + $"Give those a lower priority, as with \"orch service update --priority low {holders[0].ServiceName}\", or add a node";
     }
 
     /// <summary>An update does not move a service that has volumes, or that others run with.</summary>

@@ -169,8 +169,9 @@ internal sealed class Draft(ClusterState start, ulong index, Command command)
     /// <param name="before">The stored task; null for a new one.</param>
     internal void Put(ServiceTask? before, ServiceTask task)
     {
+        var isPlacedPreemptor = before?.Status.State == TaskState.Pending && task.Preempts is not null; // no node has seen it yet
         Invariant.Assert(
-            before is null || (task.Status.State >= before.Status.State && task.DesiredState >= before.DesiredState),
+            before is null || (task.Status.State >= before.Status.State && (task.DesiredState >= before.DesiredState || isPlacedPreemptor)),
             "a task's observed and desired states only move forward");
         Edit(before, task with { Version = Version, UpdatedAt = At });
     }

@@ -47,6 +47,7 @@ internal static class TaskSteps
                 Handover = TaskCompaction.Compact(plan.Handover),
                 Penalties = plan.Penalties,
                 EarlierFailures = plan.EarlierFailures,
+                PreemptedBy = plan.PreemptedBy,
                 JobIteration = service.JobStatus?.JobIteration,
                 Run = service.ScheduleStatus?.Running?.Number ?? 0,
                 HostPorts = model?.HostPorts ?? HostPorts(service.Spec),
@@ -93,9 +94,12 @@ internal static class TaskSteps
             if (draft.FindTask(plan.Id) is { } task && task.Status.State == TaskState.Pending
                 && draft.Nodes.TryGetValue(plan.NodeId, out var node) && PublicationSteps.MayAttach(draft, plan))
             {
+                var victims = task.IsLive && plan.Preempts is [_, ..] ? plan.Preempts : null;
                 draft.Put(task, task with
                 {
                     NodeId = node.Id,
+                    Preempts = victims,
+                    DesiredState = victims is null ? task.DesiredState : TaskState.Ready,
                     Volumes = PublicationSteps.Attach(task, plan),
                     AssignedGenericResources = plan.AssignedGenericResources is [_, ..] units ? units : null,
                     Status = new() { Timestamp = draft.At, State = TaskState.Assigned, Message = "scheduler assigned task to node" },

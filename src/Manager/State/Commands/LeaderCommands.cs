@@ -37,6 +37,7 @@ internal sealed record NewTask(
     public TaskHandover? Handover { get; init; }
     public IReadOnlyList<NodePenalty>? Penalties { get; init; }
     public FailureStreak? EarlierFailures { get; init; }
+    public string? PreemptedBy { get; init; }
 
     /// <summary>A task whose version the new one gets instead of the spec's, because the update has not reached the slot.</summary>
     public TaskId? TemplateOf { get; init; }
@@ -77,6 +78,9 @@ internal sealed record TaskPlacement(TaskId Id, NodeId NodeId)
 
     /// <summary>Null if the task needs none.</summary>
     public IReadOnlyList<GenericResource>? AssignedGenericResources { get; init; }
+
+    /// <summary>With victims, the task is only prepared. No node has seen it yet, so its desired state may go back to ready.</summary>
+    public IReadOnlyList<TaskId>? Preempts { get; init; }
 }
 
 /// <summary>Records why tasks wait.</summary>

@@ -7,6 +7,7 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Networking;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Networking;
 using Orchestrator.Shared.Model.Users;
@@ -118,6 +119,7 @@ internal static class Preflight
     [
         .. ServiceSpecValidation.Check(spec), .. SpecLimit.Check(spec, stored?.Spec), .. volumes.Check(spec, stored?.Spec),
         .. ScheduleValidation.CheckHostHasZones(spec), .. MeshAddress.CheckIngress(state, spec), .. TcpRouteAdmission.Check(state, spec),
+        .. spec.Orch is { Priority: not ServicePriority.Normal } ? ClusterCapabilities.Preemption.Check(state.Nodes.Values, "Orch.Priority") : [],
     ];
 
     private static List<Problem> Stack(ClusterState state, DeployStack deploy)

@@ -33,6 +33,9 @@ internal sealed record NodeTasks(BTreeMap<TaskId, ServiceTask> Tasks, NodeUsage 
     /// <summary>The tasks that occupy the node and hold generic resources.</summary>
     internal BTreeMap<TaskId, ServiceTask> WithResources { get; private init; } = BTreeMap<TaskId, ServiceTask>.Empty;
 
+    /// <summary>The tasks that occupy the node, have victims there, and have not been started.</summary>
+    internal BTreeMap<TaskId, ServiceTask> Preemptors { get; private init; } = BTreeMap<TaskId, ServiceTask>.Empty;
+
     /// <summary>Returns the index with one task added, changed or removed; null if no task is left.</summary>
     internal NodeTasks? With(ServiceTask? before, ServiceTask? after, EditBatch batch)
     {
@@ -43,6 +46,8 @@ internal sealed record NodeTasks(BTreeMap<TaskId, ServiceTask> Tasks, NodeUsage 
             WithHostPorts = WithHostPorts.SetOrRemove(id, after is { OccupiesNode: true, HostPorts.Count: > 0 } ? after : null, batch),
             WithResources = WithResources.SetOrRemove(
                 id, after is { OccupiesNode: true, AssignedGenericResources: not null } ? after : null, batch),
+            Preemptors = Preemptors.SetOrRemove(
+                id, after is { Preempts: not null, OccupiesNode: true, DesiredState: TaskState.Ready } ? after : null, batch),
         };
         Invariant.Assert(next.Usage.LiveTasks >= 0 && next.Usage.LiveTasks <= next.Tasks.Count, "a node's live tasks are among its tasks");
         Invariant.Assert(next.Tasks.Count > 0 || next.Usage == default, "a node without tasks has no usage");

@@ -42,7 +42,7 @@ internal sealed class ServicePolicy(DeployerScope scope, ClusterState after, Ser
         .. At(Networks, service.Spec.TaskTemplate.Networks.SelectMany(RefuseNames)),
     ];
 
-    /// <summary>The problems of the ports, dependencies and routes that the other version of the service lacks.</summary>
+    /// <summary>The problems of the ports, dependencies, priority and routes that the other version of the service lacks.</summary>
     internal IEnumerable<Problem> CheckInterface(Service? other, ClusterState otherState)
     {
         var ports = (service.Spec.EndpointSpec?.Ports ?? []).Where(port => other?.Spec.EndpointSpec?.Ports.Contains(port) != true);
@@ -50,7 +50,7 @@ internal sealed class ServicePolicy(DeployerScope scope, ClusterState after, Ser
         return
         [
             .. At("EndpointSpec.Ports", ports.Select(RefusePort)), .. At("Orch.DependsOn", needs.Select(RefuseDependency)),
-            .. CheckMetric(other),
+            .. CheckMetric(other), .. At("Orch.Priority", [RefusePriority(other)]),
             .. RoutePolicy.Check(scope, after, service, new(other?.Spec, otherState.RouteIndex.Read(other))),
         ];
     }
@@ -187,6 +187,11 @@ internal sealed class ServicePolicy(DeployerScope scope, ClusterState after, Ser
             new ServicePolicy(scope, after, entered).CheckAccess()
                 .Select(found => $"to run a command in {source.Spec.Name}, {found.Message}"));
     }
+
+    private string? RefusePriority(Service? other) =>
+        service.Spec.Orch is { Priority: ServicePriority.High } && other?.Spec.Orch is not { Priority: ServicePriority.High }
+            ? UserGrants.Refuse(scope.User, "a high priority, which preempts other stacks' tasks,", UserGrants.HighPriority)
+            : null;
 
     private string? RefuseDependency(ServiceDependency needed) =>
         (after.ServiceIndex.Named(needed.Service) is { } other ? scope.User.Owns(other.Spec.Labels) : scope.OwnsName(needed.Service))

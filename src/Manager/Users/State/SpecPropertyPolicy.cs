@@ -28,7 +28,7 @@ internal static class SpecPropertyPolicy
         [typeof(PortConfig)] = "Name Protocol TargetPort PublishedPort? PublishMode HostIp? Allow",
         [typeof(NetworkAttachmentConfig)] = "Target? Aliases? DriverOpts?",
         [typeof(ServiceExtension)] =
-            "DependsOn Canary Schedule Autoscale StableAddresses Routes RunsBeforeDeploy RunsAtEveryDeploy Timeout Allow",
+            "DependsOn Canary Schedule Autoscale StableAddresses Routes RunsBeforeDeploy RunsAtEveryDeploy Timeout Allow Priority?",
         [typeof(ServiceDependency)] = "Service? Condition Restart Optional",
         [typeof(CanaryConfig)] = Properties(CanaryOptions.Table.Keys),
         [typeof(JobSchedule)] = Properties(ScheduleOptions.Table.Keys),

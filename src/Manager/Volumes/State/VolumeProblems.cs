@@ -53,9 +53,10 @@ internal static class VolumeProblems
         var isSettled = volume is { IsUsed: true, Policy.Copies: > 0 } and ({ IsChanging: false } or { HasLostData: true });
         if (!isSettled || volume.PrimaryIfUp(state) is null || FailoverRules.FindBlocker(state, volume, now) is not { } blocker)
             return null;
-        var pin = volume.HasLostData ? FindPinnedPath(state, volume) : null;
+        var needsPromotion = volume.HasLostData && !FailoverRules.IsBlockedByFit(state, volume);
+        var pin = needsPromotion ? FindPinnedPath(state, volume) : null;
         return VolumeCannotFailOver.On(
-            Subject(volume), ("reason", blocker), ("lost", volume.HasLostData), ("tie", pin?.Name), ("path", pin?.NodePath));
+            Subject(volume), ("reason", blocker), ("lost", needsPromotion), ("tie", pin?.Name), ("path", pin?.NodePath));
     }
 
     private static ClusterProblem? FindFreezeRisk(ClusterState state, OwnedVolume volume) =>

@@ -68,6 +68,7 @@ internal static class VolumeReasons
         var hasCopy = FailoverRules.Candidates(state, volume).Any();
         var blocker = hasCopy ? FailoverRules.FindBlocker(state, volume, now: default) : null;
         var pin = blocker is null ? null : FindPinnedPath(state, volume);
+        var isUnfit = blocker is not null && pin is null && FailoverRules.IsBlockedByFit(state, volume);
         var older = volume.FormerCopies.Where(copy => copy.KeptAs is not null && copy.KeptAs != volume.Name)
             .Where(copy => state.Nodes.GetValueOrDefault(copy.Node) is { Status.State: NodeState.Ready }).MaxBy(copy => copy.Epoch);
         var clients = (volume.Share?.Services ?? []).Select(id => state.Services.GetValueOrDefault(id)?.Spec.Name)
@@ -75,6 +76,7 @@ internal static class VolumeReasons
         return (!hasCopy ? VolumeNodeLost : blocker is null ? VolumeFailoverWaits : VolumeFailoverBlocked).On(
             Subject(volume), ("node", Hostname(state, volume.Primary)), ("removed", !state.Nodes.ContainsKey(volume.Primary)),
             ("disk", volume.LeaseRevokedAt is not null && volume.IsOnFailedDisk(state)),
+            ("unfit", isUnfit), ("promote", blocker is not null && pin is null && !isUnfit),
             ("reason", blocker), ("rejoin", volume.MayRejoin(state)), ("backup", volume.Policy.Backup is { Dump: null }),
             ("idle", !volume.Tasks(state).Any(task => task.IsLive)), ("tie", pin?.Name), ("path", pin?.NodePath),
             ("clients", clients.Count > 0 ? OnlyCopyText.Join(clients) : null), ("copy", older?.KeptAs),

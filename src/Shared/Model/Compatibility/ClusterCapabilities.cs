@@ -106,6 +106,12 @@ public static class ClusterCapabilities
         StoredProperties = ["Routes[].Published", "Routes[].Protocol=tcp", "ForwardAuth.Protocol=tcp"],
     });
 
+    /// <summary>An older manager would start a preemptor beside its victims.</summary>
+    public static ClusterCapability Preemption { get; } = Add(new("\"priority\"", Release16, CapabilityScope.Managers)
+    {
+        StoredProperties = ["Orch.Priority", "Task.Preempts", "Tasks[].Preempts", "Task.PreemptedBy", "Tasks[].PreemptedBy"],
+    });
+
     private static ClusterCapability Add(ClusterCapability capability)
     {
         Entries.Add(capability);

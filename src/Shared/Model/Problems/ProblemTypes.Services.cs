@@ -142,6 +142,12 @@ public static partial class ProblemTypes
 
     public static ProblemType TaskAwaitsService { get; } = OfTasks("", "file", Ps, 10);
 
+    /// <summary>A victim may take its whole grace period.</summary>
+    public static ProblemType TaskPreempts { get; } = Add(new(Notice, "service {name} waits for other tasks to make room", "{error}")
+    {
+        Command = Ps, Aspect = "room", Delay = TimeSpan.FromSeconds(30),
+    });
+
     public static ProblemType TaskVolumeUnavailable { get; } = OfTasks("", "volumes", "orch volume ls", 10).Depends(VolumeNeeds);
 
     public static ProblemType TaskVolumeFailing { get; } = OfTasks("", "volumes", "orch volume ls", 10).Depends(VolumeNeeds);
@@ -311,7 +317,7 @@ public static partial class ProblemTypes
             + "[down?service {name} is down][closed?service {name} does not respond]"
             + "[running?service {name} runs {running} of {desired} tasks][restarting?service {name} keeps failing]"
             + "[idle?service {name} failed before it was scaled to zero]",
-            "{error}")
+            "[preemptor?{preemptor} has preempted it; ]{error}")
         {
             Advice = advice, Command = command, Aspect = TasksAspect, Delay = TimeSpan.FromSeconds(delay),
             Remedies = $"[updating?rollBack] {remedies} [updated?rollBack] [givenUp?restart] [idle?acknowledge]",

@@ -34,7 +34,9 @@ public static partial class ProblemTypes
 
     public static ProblemType VolumeFailoverBlocked { get; } = Unavailable(
         OnLostNode + ", and no standby copy takes over: {reason}",
-        $"{BringBack}, or [tie!{Promote}][tie?{LeavePath}, so that the copy can take over without the last writes]", "[rejoin?move]");
+        $"{BringBack}, or [promote?{Promote}][tie?{LeavePath}, so that the copy can take over without the last writes]"
+        + "[unfit?let the standby's node run the tasks: the copy then takes over by itself]",
+        "[rejoin?move]");
 
     public static ProblemType VolumeFailoverWaits { get; } = Unavailable(
         OnLostNode,

@@ -17,6 +17,7 @@ public static class UserGrants
     public const string Config = "config";
     public const string DataFrom = "data-from";
     public const string Device = "device";
+    public const string HighPriority = "high-priority";
     public const string HostNamespaces = "host-namespaces";
     public const string HostResources = "host-resources";
     public const string Image = "image";
@@ -43,8 +44,8 @@ public static class UserGrants
     public static IReadOnlyList<string> Forms { get; } =
     [
         $"{Alias}:NAME", $"{Auth}:SERVICE", Backups, $"{Bind}:PATH", $"{ReadOnlyBind}:PATH", $"{Build}:REPOSITORY", $"{Capability}:NAME",
-        $"{Config}:NAME", $"{DataFrom}:STACK", $"{Device}:PATH", HostNamespaces, HostResources, $"{Image}:REPOSITORY",
-        $"{LogDriver}:NAME", Metadata, $"{Middleware}:NAME",
+        $"{Config}:NAME", $"{DataFrom}:STACK", $"{Device}:PATH", HighPriority, HostNamespaces, HostResources,
+        $"{Image}:REPOSITORY", $"{LogDriver}:NAME", Metadata, $"{Middleware}:NAME",
         $"{Network}:NAME", $"{Port}:NUMBER", Privileged, RemoteSources, $"{Resource}:KIND", $"{Route}:HOST", $"{Secret}:NAME",
         SecurityOptions, Subnets, $"{Sysctl}:NAME", Traefik, $"{Volume}:NAME", VolumeDrivers,
     ];

@@ -245,13 +245,16 @@ public sealed class PreviewPlanTests
                 oom_kill_disable: true
                 ulimits: {rtprio: 99}
                 blkio_config: {weight: 900}
+                x-orch: {priority: high}
               modest:
                 image: web
+                x-orch: {priority: low}
                 cpu_shares: 256
                 oom_score_adj: 500
                 ulimits: {nofile: 99}
                 blkio_config: {weight: 900, device_read_bps: [{path: /dev/sda, rate: 1mb}]}
             """).Services;
+        Assert.Equal([ServicePriority.Normal, ServicePriority.Low], services.Select(service => service.Priority));
         var (greedy, modest) = (services[0].Container, services[1].Container);
         Assert.Equal((null, 0, 0), (greedy.Orch, greedy.OomScoreAdj, greedy.Ulimits.Count));
         Assert.Equal((256, 500, 1), (modest.Orch!.CpuShares, modest.OomScoreAdj, modest.Ulimits.Count));

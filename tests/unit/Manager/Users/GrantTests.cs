@@ -42,6 +42,16 @@ public sealed class GrantTests
         "privileged", Service("'Orch':{'DeviceCgroupRules':['b 8:* rwm']}"));
 
     [Fact]
+    public async Task A_deployer_cannot_raise_a_priority_above_the_default()
+    {
+        await (await CreateAsync()).SucceedAsync("ci", "POST", "/services/create", With("low"));
+        await (await CreateAsync()).RefusedAsync("POST", "/services/create", With("high"), "high-priority");
+        await (await CreateAsync("high-priority")).SucceedAsync("ci", "POST", "/services/create", With("high"));
+
+        static string With(string priority) => Service(service: $"'Orch':{{'Priority':'{priority}'}}");
+    }
+
+    [Fact]
     public Task A_deployer_cannot_run_privileged() => NeedsAsync(
         "privileged", Service("'Orch':{'Privileged':true}"));
 

@@ -43,6 +43,17 @@ public sealed class WhatIfTests
     }
 
     [Fact]
+    public async Task The_replicas_that_give_way_to_a_last_replica_are_listed()
+    {
+        scene.Run(Reserving(Scene.Spec("api"), 600));
+        scene.Run(Reserving(Scene.Spec("web", 2), 600));
+        var report = await PredictAsync(LoseFirst);
+        Assert.Equal(WhatIfVerdict.Degraded, report.Verdict);
+        Assert.Equal(["api 1 0 1", "web 2 1 1"], report.Services.Select(s => $"{s.Name} {s.Before} {s.Lowest} {s.After}"));
+        Assert.Contains("api.1", report.Tasks.Single(task => task.Outcome == WhatIfTaskOutcome.Waits).Reason, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_service_that_only_the_lost_node_may_run_is_down()
     {
         scene.Run(Placed(Scene.Spec("pinned"), new() { Constraints = ["node.hostname==host-1"] }));
