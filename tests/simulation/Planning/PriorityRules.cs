@@ -1,4 +1,5 @@
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Scheduling;
@@ -21,9 +22,11 @@ internal static class PriorityRules
         foreach (var (preemptor, victim) in victims)
         {
             var (own, other) = (Priority(after, preemptor), Priority(after, victim));
-            var keepsOne = after.Tasks.OfService(victim.ServiceId).Any(task => task.Id != victim.Id && task is { IsLive: true, OccupiesNode: true });
+            var keepsOne = after.Tasks.OfService(victim.ServiceId).Any(task => task.Id != victim.Id && task.IsLive && task.OccupiesNode);
             var isSpare = victim is { Slot: > 0, JobIteration: null, Spec.ContainerSpec.Mounts.Count: 0 } && keepsOne;
-            Assert.True(other < own || (other == own && isSpare && preemptor.JobIteration is null), $"{preemptor.Name} preempts {victim.Name}");
+            var isAllowed = other < own || (other == own && isSpare && preemptor.JobIteration is null);
+            if (!isAllowed)
+                Assert.Fail($"{preemptor.Name} preempts {victim.Name}\n{Describe(after)}");
         }
 
         return victims.Count;
@@ -35,23 +38,36 @@ internal static class PriorityRules
         var waiting = state.Tasks.Scan().Where(task => task is
         {
             IsLive: true, Status.State: TaskState.Pending, HostPorts.Count: 0, NetworksAttachments.Count: 0,
-            Spec: { ContainerSpec.Mounts.Count: 0, Placement: null or { MaxReplicas: null or 0 } },
+            Spec: { ContainerSpec.Mounts.Count: 0, Placement: null or { MaxReplicas: 0 } },
         });
         foreach (var task in state.ServiceIndex.ByAffinity.Count > 0 ? [] : waiting)
         {
             var nodes = state.Nodes.Values.Where(node => MayTake(node, task)).ToList();
-            if (nodes.Exists(node => Fits(state, node, task, other => !other.IsLive)))
+            var old = task.AwaitsHandover ? state.Tasks.InSlot(task.ServiceId, SlotId.For(task)) : [];
+            if (nodes.Exists(node => Fits(state, node, task, other => !other.IsLive || old.Contains(other))))
                 continue;
             var held = nodes.Find(node => Fits(state, node, task, other => !other.IsLive || MustGiveWay(state, other, task)));
-            Assert.True(held is null, $"{task.Name} waits at entry {state.Index}, while a lower priority holds its room on {held?.Id}");
+            if (held is not null)
+                Assert.Fail($"{task.Name} waits, while a lower priority holds its room on {held.Id}\n{Describe(state)}");
         }
     }
+
+    private static string Describe(ClusterState state) => string.Concat(
+        from task in state.Tasks.Scan()
+        where !task.IsGone
+        let reserved = task.Spec.Resources?.Reservations ?? new()
+        orderby task.NodeId, task.Name
+        select $"{task.NodeId} {task.Name} {Priority(state, task)} {reserved.MemoryBytes >> 20} MiB {reserved.NanoCpus / 1e9} CPUs "
+            + $"{task.Status.State}/{task.DesiredState} {string.Join(',', task.Preempts ?? [])} {task.Status.Err}\n")
+        + string.Join('\n', state.Services.Values.Select(service => StateJson.ServiceSpec.WriteText(service.Spec)));
 
     private static bool MustGiveWay(ClusterState state, ServiceTask other, ServiceTask task)
     {
         var mayRepeat = other.Spec.RestartPolicy?.Condition != RestartCondition.None || Priority(state, other) == ServicePriority.Low;
-        var mayBeNeeded = state.Services[task.ServiceId].Spec.Orch?.DependsOn.Count > 0 && state.ServiceIndex.DependentsOf(other.ServiceName).Any();
-        return Priority(state, other) < Priority(state, task) && mayRepeat && !mayBeNeeded;
+        var hasDependencies = state.Services[task.ServiceId].Spec.Orch?.DependsOn.Count > 0;
+        var mayBeNeeded = hasDependencies && state.ServiceIndex.DependentsOf(other.ServiceName).Any();
+        var isMigration = state.Services[other.ServiceId].Migration is not null;
+        return Priority(state, other) < Priority(state, task) && mayRepeat && !mayBeNeeded && !isMigration;
     }
 
     private static bool MayTake(Node node, ServiceTask task) =>

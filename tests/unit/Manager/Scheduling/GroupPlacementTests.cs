@@ -21,7 +21,7 @@ public sealed class GroupPlacementTests
         var pinnedToDownNodes = 0;
         Assert.All(Enumerable.Range(0, Seeds), seed =>
         {
-            var state = new RandomCluster(seed).Build();
+            var state = WithoutPreemption(new RandomCluster(seed).Build());
             var expected = new ReferenceScheduler(state, state.Tasks.Scan()).Place(Waiting(state), Now).ToList();
 
             var decision = SchedulePlan.Plan(state, Waiting(state), Now);
@@ -110,4 +110,12 @@ public sealed class GroupPlacementTests
 
     private static List<ServiceTask> Waiting(ClusterState state) =>
         [.. state.Tasks.Scan().Where(t => t.IsLive && t.Status.State == TaskState.Pending)];
+
+    /// <summary>The reference only filters. Nothing is preempted beside a manager of the last release.</summary>
+    private static ClusterState WithoutPreemption(ClusterState state)
+    {
+        var node = Scene.NodeOf(0, NodeRole.Manager);
+        node = node with { Description = node.Description! with { Engine = new() { EngineVersion = "0.15.0" } } };
+        return state with { Nodes = state.Nodes.SetItem(node.Id, node) };
+    }
 }
