@@ -51,7 +51,8 @@ internal static class TaskCases
         }),
         Shows(TaskPreempts, "waits for app_batch", async lab =>
         {
-            const string Reserving = Sleeper + ", deploy: {placement: {constraints: [node.hostname==host2]}, resources: {reservations: {cpus: 3}}}";
+            const string Reserving =
+                Sleeper + ", deploy: {placement: {constraints: [node.hostname==host2]}, resources: {reservations: {cpus: 3}}}";
             lab.Describe("host2", node => node with { Resources = new() { NanoCpus = 4_000_000_000 } });
             const string Batch = $"batch: {{{Reserving}, x-orch: {{priority: low}}}}";
             await lab.DeployAsync(Batch);

@@ -6,7 +6,7 @@ using Orchestrator.Shared.Settings;
 
 namespace Orchestrator.Cli.Commands.Services;
 
-/// <summary>The flags for a service's readiness check, its stable addresses, its priority and the services that may connect to it.</summary>
+/// <summary>The flags for a service's readiness check, stable addresses and priority, and the services that may connect to it.</summary>
 internal sealed class MemberFlags
 {
     private readonly SettingFlags<HealthConfig> readiness =

@@ -48,7 +48,7 @@ internal sealed record TaskRow(ServiceTask Task, string Name, string Node, bool 
         return rows;
     }
 
-    /// <summary>Docker's table. It has further columns for a task's next attempt, its rebalancing or preemption, and its clean start.</summary>
+    /// <summary>Docker's table. It has further columns for a task's next attempt, the reason of its move, and its clean start.</summary>
     internal static Listing<TaskRow> Listing(IReadOnlyList<TaskRow> rows, bool noTrunc, DateTimeOffset now) => new(
         [
             new("ID", "ID", r => CellFormat.Id(r.Task.Id.Value, noTrunc)),

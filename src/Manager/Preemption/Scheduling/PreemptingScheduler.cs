@@ -95,7 +95,8 @@ internal sealed class PreemptingScheduler(CandidateSet candidates, DateTimeOffse
         var harmed = victims.FindAll(victim => victim.Rank != VictimRank.Leaving);
         var worst = harmed.Count == 0 ? VictimRank.Leaving : harmed.Max(victim => victim.Rank);
         var ofWorst = harmed.Count(victim => victim.Rank == worst);
-        return new(node, victims, old, (isUnsound, worst, ofWorst, harmed.Count, candidates.CountsOf(task.ServiceId).On(node), node.Node.Id));
+        var ofService = candidates.CountsOf(task.ServiceId).On(node);
+        return new(node, victims, old, (isUnsound, worst, ofWorst, harmed.Count, ofService, node.Node.Id));
     }
 
     private TaskPlacement Assign(ServiceTask task, Option option)

@@ -37,7 +37,7 @@ internal static class PreemptionRules
         return HasRunWithData(state, task) || !index.LiveByNode.Keys.Any(node => KeepsTasks(state, node));
     }
 
-    /// <summary>A victim is started again. A program with a single attempt allows that only by a low priority, and a migration never.</summary>
+    /// <summary>A victim runs again. A program with a single attempt allows that only by a low priority, a migration never.</summary>
     internal static bool MayBeRepeated(ClusterState state, Service service, ServiceTask task) =>
         service.Migration is null && (RestartRule.MayMove(state, task) || service.Spec.Orch?.Priority == ServicePriority.Low);
 

@@ -119,7 +119,9 @@ internal static class Preflight
     [
         .. ServiceSpecValidation.Check(spec), .. SpecLimit.Check(spec, stored?.Spec), .. volumes.Check(spec, stored?.Spec),
         .. ScheduleValidation.CheckHostHasZones(spec), .. MeshAddress.CheckIngress(state, spec), .. TcpRouteAdmission.Check(state, spec),
-        .. spec.Orch is { Priority: not ServicePriority.Normal } ? ClusterCapabilities.Preemption.Check(state.Nodes.Values, "Orch.Priority") : [],
+        .. spec.Orch is { Priority: not ServicePriority.Normal }
+            ? ClusterCapabilities.Preemption.Check(state.Nodes.Values, "Orch.Priority")
+            : [],
     ];
 
     private static List<Problem> Stack(ClusterState state, DeployStack deploy)

@@ -4,6 +4,7 @@ using Orchestrator.Manager.State.Proposals;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Tests.Unit.Manager.Rebalancing;
 using static Orchestrator.Shared.Model.ServicePriority;
 using static Orchestrator.Tests.Unit.Manager.Preemption.RoomScene;
 
@@ -98,8 +99,7 @@ public sealed class PriorityTests
     public void Nothing_gives_way_to_a_task_that_would_not_fit_then()
     {
         room.Deploy(Service("batch", 1, units: 2, Low), Service("web", 1, units: 4, High), Service("db", 1, units: 6, High));
-        var elsewhere = Service("api", 1, units: 4, High);
-        room.Deploy(elsewhere with { TaskTemplate = elsewhere.TaskTemplate with { Placement = new() { Constraints = ["node.role==worker"] } } });
+        room.Deploy(PlacementScene.Placed(Service("api", 1, units: 4, High), new() { Constraints = ["node.role==worker"] }));
         Assert.Empty(room.Preempted);
     }
 
@@ -163,8 +163,8 @@ public sealed class PriorityTests
         room.Scene.Do(new SetManager(old.Id, "10.0.0.2:2377") { At = room.Scene.Now });
         Assert.True(ApplyRules.InForce(room.Scene.State) < ApplyRules.Newest);
 
-        var refusal = Preflight.Check(room.Scene.State, new CreateService(new("id"), Service("api", 1, units: 1, High)) { At = room.Scene.Now });
-        Assert.Equal("Orch.Priority", refusal!.Problems.Single().Where);
+        var create = new CreateService(new("id"), Service("api", 1, units: 1, High)) { At = room.Scene.Now };
+        Assert.Equal("Orch.Priority", Preflight.Check(room.Scene.State, create)!.Problems.Single().Where);
         room.Deploy(Service("web", 4, units: 2), Service("api", 1, units: 2));
         Assert.Empty(room.Preempted);
     }

@@ -26,7 +26,8 @@ internal sealed class RoomScene(int nodes)
         };
 
     internal static ServiceSpec Job(string name, ulong tasks, int units, ServicePriority priority = ServicePriority.Normal) =>
-        Service(name, 1, units, priority) with { Mode = new() { ReplicatedJob = new() { MaxConcurrent = tasks, TotalCompletions = tasks } } };
+        Service(name, 1, units, priority)
+            with { Mode = new() { ReplicatedJob = new() { MaxConcurrent = tasks, TotalCompletions = tasks } } };
 
     internal static ServiceSpec WithData(ServiceSpec spec, int copies = 0)
     {
