@@ -14,7 +14,8 @@ internal sealed class AccessVerdictPlan(AccessInputs host, IReadOnlyList<(Access
     {
         var destination = IPAddress.Parse(flow.Address);
         var isMetadata = host.MetadataAddresses.Contains(destination) && flow.Port != BridgeAccessRules.DnsPort;
-        if (isMetadata && host.Policy.ClosesMetadata(sender.Request))
+        var isClosedMetadata = isMetadata && host.Policy.ClosesMetadata(sender.Request);
+        if (isClosedMetadata)
         {
             return Refuse(AccessRule.Metadata, $"{destination} is a cloud's metadata service, which is closed to deployers and previews",
                 "give each deployer of the stack the grant with \"orch user update NAME --grant-add metadata\"");
@@ -22,26 +23,13 @@ internal sealed class AccessVerdictPlan(AccessInputs host, IReadOnlyList<(Access
 
         if (host.Policy.FindRefusing(source, destination) is { } service)
             return Refuse(service);
-        if (sender.Request.IsPreview && host.ListNeighboursOfPreviews().Contains(destination) && !destination.Equals(source))
+        var isNeighbourOfPreview = sender.Request.IsPreview && host.ListNeighboursOfPreviews().Contains(destination);
+        var isItself = destination.Equals(source);
+        if (isNeighbourOfPreview && !isItself)
             return Refuse(AccessRule.Preview, "a preview reaches no other container on this network", "use a network of the stack");
         var isNode = isLocal || host.Policy.NodeAddresses.Contains(destination);
-        if (!isNode || flow.Protocol == ProbeFlow.Icmp)
-            return null;
-        var ports = host.ListPorts().FindAll(port => IsFor(port.Rule, flow));
-        var isRoute = flow.Protocol == "tcp" && host.Policy.Table.RoutePorts.Contains(flow.Port);
-        if (sender.Request.IsPreview && !isRoute && !ports.Exists(port => host.Policy.IsClient(source, port.Rule.Service)))
-        {
-            return Refuse(AccessRule.Preview, $"{destination} is a node, where a preview reaches only routes",
-                "use the preview's own service by its name. If another stack publishes the port, give that service \"x-orch.allow\" "
-                + "with the preview, as in \"pr-*\", and with all its other clients");
-        }
-
-        var closed = ports.Where(port => isLocal ? port.IsHere : host.Policy.AddressesOf(port.Rule).Contains(destination))
-            .Select(port => port.Rule).FirstOrDefault(port => !host.Policy.AdmitsContainer(port, source));
-        if (closed is null or { IsPrivate: true })
-            return closed is null ? null : Refuse(closed.Service, closed.Rule);
-        var byName = sender.Request.IsPreview ? "" : $"connect to {closed.Service.Name} by its name on a shared network, or ";
-        return Refuse(closed.Rule, $"{Describe(closed)}, and no containers", $"{byName}add \"private\" to the port's \"x-orch.allow\"");
+        var hasPort = flow.Protocol != ProbeFlow.Icmp;
+        return isNode && hasPort ? ToNode(sender, source, flow, isLocal) : null;
     }
 
     /// <summary>For a frame from another container on the receiver's network.</summary>
@@ -49,13 +37,45 @@ internal sealed class AccessVerdictPlan(AccessInputs host, IReadOnlyList<(Access
         host.Policy.FindRefusing(source, destination) is { } service ? Refuse(service) : null;
 
     /// <summary>For a client on another machine.</summary>
-    internal ProbeFault? AtHost(IPAddress source, ProbeFlow flow) =>
-        host.ListPorts().Find(port => port.IsHere && IsFor(port.Rule, flow) && !host.Policy.Admits(port.Rule, source)).Rule is { } closed
+    internal ProbeFault? AtHost(IPAddress source, ProbeFlow flow)
+    {
+        var called = ListCalledPorts(flow).Where(port => port.IsHere).Select(port => port.Rule);
+        return called.FirstOrDefault(port => !host.Policy.Admits(port, source)) is { } closed
             ? Refuse(closed.Rule, $"{Describe(closed)}, and not {source}", $"add {source} to the port's \"x-orch.allow\", and deploy")
             : null;
+    }
 
-    private static bool IsFor(PortRule port, ProbeFlow flow) => (port.Config.Protocol, port.Port) == (flow.Protocol, flow.Port)
-        && (port.HostIp is null || port.HostIp.Equals(IPAddress.Parse(flow.Address)));
+    /// <summary>For a container's connection to a port of a node.</summary>
+    private ProbeFault? ToNode(SandboxFile sender, IPAddress source, ProbeFlow flow, bool isLocal)
+    {
+        var (destination, ports) = (IPAddress.Parse(flow.Address), ListCalledPorts(flow));
+        var isRoute = flow.Protocol == "tcp" && host.Policy.Table.RoutePorts.Contains(flow.Port);
+        var isNamedByService = ports.Exists(port => host.Policy.IsClient(source, port.Rule.Service));
+        var isOpenToPreview = isRoute || isNamedByService;
+        if (sender.Request.IsPreview && !isOpenToPreview)
+        {
+            return Refuse(AccessRule.Preview, $"{destination} is a node, where a preview reaches only routes",
+                "use the preview's own service by its name. If another stack publishes the port, give that service \"x-orch.allow\" "
+                + "with the preview, as in \"pr-*\", and with all its other clients");
+        }
+
+        var atDestination = ports.Where(port => isLocal ? port.IsHere : host.Policy.AddressesOf(port.Rule).Contains(destination));
+        if (atDestination.Select(port => port.Rule).FirstOrDefault(port => !host.Policy.AdmitsContainer(port, source)) is not { } closed)
+            return null;
+        if (closed.IsPrivate)
+            return Refuse(closed.Service, closed.Rule);
+        var byName = sender.Request.IsPreview ? "" : $"connect to {closed.Service.Name} by its name on a shared network, or ";
+        return Refuse(closed.Rule, $"{Describe(closed)}, and no containers", $"{byName}add \"private\" to the port's \"x-orch.allow\"");
+    }
+
+    private List<(PortRule Rule, bool IsHere)> ListCalledPorts(ProbeFlow flow) => host.ListPorts().FindAll(port => IsFor(port.Rule, flow));
+
+    private static bool IsFor(PortRule port, ProbeFlow flow)
+    {
+        var hasNumber = (port.Config.Protocol, port.Port) == (flow.Protocol, flow.Port);
+        var hasAddress = port.HostIp is null || port.HostIp.Equals(IPAddress.Parse(flow.Address));
+        return hasNumber && hasAddress;
+    }
 
     private static string Describe(PortRule port) =>
         $"the \"allow\" of port {port.Rule.Name} of service {port.Service.Name} admits only {List(port.Config.Allow)}";
