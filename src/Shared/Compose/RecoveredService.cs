@@ -24,7 +24,7 @@ internal sealed class RecoveredService(ServiceSpec service, RecoveredFile file)
             .Add("image", RecoveredFile.ImageOf(service))
             .Add("entrypoint", container.Command).Add("command", container.Args)
             .Add("environment", YamlMap.Variables(container.Env))
-            .Add("ports", YamlMap.List((service.EndpointSpec?.Ports ?? []).Select(Port)))
+            .Add("ports", YamlMap.List((service.EndpointSpec?.Ports ?? []).SelectMany(ListAddresses, Port)))
             .Add("networks", Networks()).Add("network_mode", Mode())
             .Add("volumes", YamlMap.List(container.Mounts.InContainer().Where(m => !HasOptions(m)).Select(Mount)))
             .Add("tmpfs", container.Mounts.Where(HasOptions).Select(Tmpfs))
@@ -144,10 +144,17 @@ internal sealed class RecoveredService(ServiceSpec service, RecoveredFile file)
         _ => $"{bytes}",
     };
 
-    private static ComposeNode Port(PortConfig port)
+    /// <summary>A port needs one entry for each of these. A database's port is open to all only with both wildcards.</summary>
+    private static IEnumerable<string?> ListAddresses(PortConfig port) => port.Allow switch
+    {
+        [] when AllowedClients.NeedsAddressToOpen(port) => ["0.0.0.0", "::"],
+        [var family] when AllowedClients.HasOneFamily(port) => [family == AllowedClients.AllIpv4 ? "0.0.0.0" : "::"],
+        _ => [port.HostIp],
+    };
+
+    private static ComposeNode Port(PortConfig port, string? address)
     {
         var protocol = port.Protocol == "tcp" ? "" : $"/{port.Protocol}";
-        var address = port.Allow.Count == 0 && AllowedClients.NeedsAddressToOpen(port) ? "0.0.0.0" : port.HostIp;
         var number = port.PublishedPort == 0 ? null : $"{port.PublishedPort}";
         var published = !string.IsNullOrEmpty(address) ? $"{NetworkFamilies.BeforePort(address)}:{number}:"
             : number is null ? "" : $"{number}:";

@@ -14,6 +14,9 @@ public static class AllowedClients
     /// <summary>The private ranges, and the cluster's nodes and containers.</summary>
     public const string Private = "private";
 
+    /// <summary>The rules that the addresses <c>0.0.0.0</c> and <c>[::]</c> give a port. A spec has no such address.</summary>
+    public const string AllIpv4 = "0.0.0.0/0", AllIpv6 = "::/0";
+
     /// <summary>
     /// SQL Server, Oracle, etcd, MySQL, PostgreSQL, CouchDB, Redis, PgBouncer, Neo4j, Cassandra, Elasticsearch, Memcached, CockroachDB,
     /// Sentinel, MongoDB, and MySQL's X protocol.
@@ -26,8 +29,12 @@ public static class AllowedClients
 
     public static bool HasDefault(PortConfig port) => port.Allow is [Private] && NeedsAddressToOpen(port);
 
-    /// <summary>Whether the port has an <c>allow</c> other than its default.</summary>
-    public static bool IsStated(PortConfig port) => port.Allow.Count > 0 && !HasDefault(port);
+    public static bool HasOneFamily(PortConfig port) => port.Allow is [AllIpv4 or AllIpv6] && string.IsNullOrEmpty(port.HostIp);
+
+    /// <summary>Whether the port has an <c>allow</c> that follows from its number or from its address.</summary>
+    public static bool IsImplied(PortConfig port) => HasDefault(port) || HasOneFamily(port);
+
+    public static bool IsStated(PortConfig port) => port.Allow.Count > 0 && !IsImplied(port);
 
     public static bool NeedsAddressToOpen(PortConfig port) =>
         DatabasePorts.Contains(port.TargetPort) && !port.IsChosenByNode && string.IsNullOrEmpty(port.HostIp);

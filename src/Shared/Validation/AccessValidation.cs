@@ -9,7 +9,7 @@ public static class AccessValidation
     public const string ServiceMember = "Orch.Allow";
     public const string PortMember = "EndpointSpec.Ports";
 
-    /// <summary>A port's default does not count: a file that needs no setting must deploy during an upgrade too.</summary>
+    /// <summary>A port's implied rule does not count: a file that needs no setting must deploy during an upgrade too.</summary>
     public static bool StatesRules(ServiceSpec spec) =>
         spec.Orch?.Allow.Count > 0 || (spec.EndpointSpec?.Ports ?? []).Any(AllowedClients.IsStated);
 

@@ -22,13 +22,20 @@ internal static class PublishFlag
         var protocol = fields.OneOf("protocol", "tcp", "udp", "sctp") ?? "tcp";
         var mode = fields.OneOf("mode", "ingress", "host") ?? "ingress";
         var address = fields.Parse("host_ip", PortSpecs.HostAddress);
-        var (hasAddress, allow) = (fields.Get("host_ip") is not null, fields.All("allow") is [_, ..] clients ? clients : null);
+        var allow = fields.All("allow") is [_, ..] clients ? clients : null;
         fields.Check();
         var parsed = PortSpecs.Parse($"{published}:{target}", published ?? "", target, protocol);
         return parsed.Error is null
-            ? [.. parsed.Value.Select(p => PortSpecs.WithClients(p with { PublishMode = mode, HostIp = address }, hasAddress, allow))]
+            ? [.. parsed.Value.Select(p => PortSpecs.WithClients(p with { PublishMode = mode }, address, allow))]
             : throw new CommandException(parsed.Error);
     }
+
+    /// <summary><c>0.0.0.0:80:80</c> beside <c>[::]:80:80</c> is one port.</summary>
+    internal static IEnumerable<PortConfig> JoinFamilies(IEnumerable<PortConfig> ports) =>
+        from same in ports.GroupBy(port => port with { Allow = [] })
+        let isPair = same.Count() > 1 && same.Any(AllowedClients.HasOneFamily) && !same.Any(AllowedClients.IsStated)
+        from port in isPair ? [same.Key with { Allow = PortSpecs.JoinClients([.. same]) }] : same.ToList()
+        select port;
 }
 
 /// <summary><c>--network</c>: a name, or <c>name=N,alias=A,driver-opt=K=V</c>.</summary>

@@ -227,7 +227,7 @@ internal sealed class ServiceFlags(string add)
             p => !given[(p.TargetPort, p.Protocol, p.PublishMode)].Any(n => n.HostIp is null || p.HostIp is null || n.HostIp == p.HostIp));
         return (old ?? new EndpointSpec()) with
         {
-            Mode = FlagValues.OneOf(call, endpointMode, "vip", "dnsrr") ?? old?.Mode, Ports = [.. kept, .. ports],
+            Mode = FlagValues.OneOf(call, endpointMode, "vip", "dnsrr") ?? old?.Mode, Ports = [.. kept, .. PublishFlag.JoinFamilies(ports)],
         };
     }
 

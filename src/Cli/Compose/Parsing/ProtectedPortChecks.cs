@@ -11,7 +11,7 @@ namespace Orchestrator.Cli.Compose.Parsing;
 
 /// <summary>
 /// Refuses a published port that leads to the port of a protected route, because its clients would pass no login and no list of addresses.
-/// It reads the file's own entries: the spec does not show whether a port on all addresses was written with <c>0.0.0.0</c>.
+/// It reads the file's own entries: the spec does not show whether a port on all addresses was written with both wildcards.
 /// </summary>
 internal static class ProtectedPortChecks
 {
@@ -85,7 +85,7 @@ internal static class ProtectedPortChecks
         var ports = FormattableString.Invariant($"{(port.PublishedPort == 0 ? "" : port.PublishedPort)}:{port.TargetPort}");
         return $"clients of the published port {ports.TrimStart(':')} would bypass the protection of the route {route.Host}{route.Path}. "
             + "Remove the port, with \"ports: !reset []\" in an override file, give it \"x-orch.allow\", or write its address: "
-            + $"127.0.0.1:{ports} for the nodes only, or 0.0.0.0:{ports} for everyone"
+            + $"127.0.0.1:{ports} for the nodes only, or 0.0.0.0:{ports} for all IPv4 clients"
             + (route.Port is null ? ". If the route leads to another port, give it 'port'" : "");
     }
 }

@@ -28,7 +28,7 @@ internal static class PortSpecs
             return new([.. parsed.Value.Select(AllowedClients.WithDefault)], null);
         var host = HostAddress(address);
         return host.Error is null
-            ? new([.. parsed.Value.Select(p => p with { HostIp = host.Value })], null)
+            ? new([.. parsed.Value.Select(p => WithAddress(p, host.Value))], null)
             : Not($"port '{text}': {host.Error}");
     }
 
@@ -56,23 +56,45 @@ internal static class PortSpecs
     }
 
     /// <summary>Completes a port of the long form.</summary>
-    /// <param name="hasAddress">The text has an address, if only that for all addresses.</param>
+    /// <param name="address">A result of <see cref="HostAddress"/>. Null: the text has none.</param>
     /// <param name="allow">Null: the text has none.</param>
-    internal static PortConfig WithClients(PortConfig port, bool hasAddress, IReadOnlyList<string>? allow) =>
-        allow is not null ? port with { Allow = allow } : hasAddress ? port : AllowedClients.WithDefault(port);
+    internal static PortConfig WithClients(PortConfig port, string? address, IReadOnlyList<string>? allow)
+    {
+        port = WithAddress(port, address);
+        return allow is null ? port : port with { Allow = allow };
+    }
 
-    /// <summary>The host address on which a port is published, with or without brackets; null means all addresses.</summary>
+    /// <summary>The clients of a port that several entries publish without <c>allow</c>: those of each entry.</summary>
+    internal static IReadOnlyList<string> JoinClients(IReadOnlyList<PortConfig> same)
+    {
+        var entries = same.SelectMany(port => port.Allow).Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal).ToList();
+        var hasBothFamilies = entries.Contains(AllowedClients.AllIpv4) && entries.Contains(AllowedClients.AllIpv6);
+        var hasOpenEntry = same.Any(port => port.Allow.Count == 0);
+        return hasBothFamilies || hasOpenEntry ? [] : entries;
+    }
+
+    /// <summary>The host address on which a port is published, with or without brackets.</summary>
     internal static Parsed<string?> HostAddress(string text)
     {
         var bare = text is ['[', .. var inner, ']'] ? inner : text;
         return InetAddress.Parse(bare) is { } address
-            ? new(address.IsAny ? null : address.ToString(), null)
+            ? new(address.ToString(), null)
             : Parsed<string?>.Not($"'{text}' is not an IP address of the host");
     }
 
     /// <summary>A port number from 1 to 65535.</summary>
     internal static Parsed<int> One(string text) =>
         Range(text) is { Count: 1 } range ? range.First : Parsed<int>.Not(Wrong(text, text));
+
+    /// <summary>A wildcard names the clients of one family. A port whose number each node chooses can have no such rule.</summary>
+    private static PortConfig WithAddress(PortConfig port, string? address) => address switch
+    {
+        null => AllowedClients.WithDefault(port),
+        "0.0.0.0" or "::" when port.IsChosenByNode => port,
+        "0.0.0.0" => port with { Allow = [AllowedClients.AllIpv4] },
+        "::" => port with { Allow = [AllowedClients.AllIpv6] },
+        _ => port with { HostIp = address },
+    };
 
     private static Parsed<IReadOnlyList<PortConfig>> Make(PortRange inside, PortRange outside, string protocol) =>
         new([.. Enumerable.Range(0, inside.Count).Select(i => new PortConfig

@@ -32,7 +32,7 @@ internal static class AccessAdmission
                 + $"upgrade it to orch {ClusterCapabilities.AccessRules.Release} first"
             : null;
 
-    /// <summary>Managers that could not store the rules get a spec without them. Only a port's default can be among them.</summary>
+    /// <summary>Managers that could not store the rules get a spec without them. Only a port's implied rule can be among them.</summary>
     internal static ServiceSpec WithoutRules(ServiceSpec spec) => spec with
     {
         Orch = spec.Orch is { } own ? own with { Allow = [] } : null,

@@ -53,7 +53,7 @@ internal static class AccessChangePlan
         from port in (spec.EndpointSpec?.Ports ?? []).Where(AllowedClients.HasDefault).Except(old.EndpointSpec?.Ports ?? [])
         let numbers = $"{(port.PublishedPort == 0 ? "" : port.PublishedPort)}:{port.TargetPort}"
         select $"port {numbers.TrimStart(':')} of service {spec.Name} is a database's, so it admits only private addresses. "
-            + $"To open it, name its clients in \"x-orch.allow\", or publish it to all as 0.0.0.0:{numbers}";
+            + $"To open it, name its clients in \"x-orch.allow\", or publish it to all IPv4 clients as 0.0.0.0:{numbers}";
 
     private static IReadOnlyList<string> AllowOf(ServiceSpec spec) => spec.Orch?.Allow ?? [];
 
@@ -66,8 +66,9 @@ internal static class AccessChangePlan
         var closed = (old.EndpointSpec?.Ports ?? []).Where(AllowedClients.IsStated).ToLookup(port => (port.TargetPort, port.Protocol));
         foreach (var port in (spec.EndpointSpec?.Ports ?? []).Except(old.EndpointSpec?.Ports ?? []).Where(IsOpen))
         {
+            var clients = AllowedClients.HasDefault(port) ? "all private addresses" : "all clients";
             if (closed.Contains((port.TargetPort, port.Protocol)))
-                yield return $"{(port.Allow.Count > 0 ? "all private addresses" : "all clients")} at its port {port.PublishedPort}";
+                yield return $"{clients} at its port {port.PublishedPort}";
         }
 
         static bool IsOpen(PortConfig port) => !AllowedClients.IsStated(port) && port.HostIp is not ("127.0.0.1" or "::1");

@@ -188,7 +188,12 @@ internal sealed partial class HostNetworks : INetworks, IAsyncDisposable
 
     public Task ApplyTunnelsAsync(TunnelTable table, CancellationToken stop) => tunnels.UseAsync(table);
 
-    public Task ApplyAccessAsync(AccessTable table, CancellationToken stop) => access.UseAsync(table);
+    public async Task ApplyAccessAsync(AccessTable table, CancellationToken stop)
+    {
+        await access.UseAsync(table);
+        if (await kernel.Thread.RunAsync(() => ports.AreRelaysOutdated))
+            await PublishAgainAsync(stop);
+    }
 
     public Task ResetConnectionsAsync(IReadOnlyList<TunnelEndpoint> endpoints, CancellationToken stop) => resetter.BeginAsync(endpoints);
 

@@ -13,12 +13,18 @@ namespace Orchestrator.Worker.Network.Plan;
 internal static class PortRelayPlan
 {
     /// <param name="relaysIpv6">See <see cref="RoutingSettings.RelaysIpv6"/>.</param>
+    /// <param name="ipv6Ports">The services' ports whose IPv6 clients are relayed in any case.</param>
     internal static ImmutableArray<RelayedPort> Build(
-        IEnumerable<PublishedContainerPort> containers, IEnumerable<PublishedPort> services, bool relaysIpv6) =>
+        IEnumerable<PublishedContainerPort> containers, IEnumerable<PublishedPort> services, bool relaysIpv6,
+        ImmutableHashSet<(string? Service, PortProtocol Protocol, int Port)> ipv6Ports) =>
     [
-        .. containers.SelectMany(published => OfContainer(published, relaysIpv6)).Distinct(),
+        .. (from published in containers
+            let isForIpv6 = relaysIpv6 || ipv6Ports.Contains((published.Service, published.Port.Protocol, published.Port.HostPort))
+            from relay in OfContainer(published, isForIpv6)
+            select relay).Distinct(),
         .. from port in services
-           where relaysIpv6 || port.HostIp is not null || port.Backends.Any(backend => IsIpv6(backend.Address))
+           let isForIpv6 = relaysIpv6 || ipv6Ports.Contains((port.ServiceId, port.Protocol, port.Port))
+           where isForIpv6 || port.HostIp is not null || port.Backends.Any(backend => IsIpv6(backend.Address))
            from relay in Relays(
                ServicePortPlan.Held(port),
                [.. port.Backends.Select(backend => new IPEndPoint(backend.Address, backend.TargetPort ?? port.TargetPort))],

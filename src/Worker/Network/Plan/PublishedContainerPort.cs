@@ -16,6 +16,9 @@ internal readonly record struct PortDestination(IPAddress Address, bool IsDirect
 /// <param name="IsInternal">The container has only internal networks.</param>
 internal sealed record PublishedContainerPort(BoundPort Port, ImmutableArray<PortDestination> Destinations, bool IsInternal = false)
 {
+    /// <summary>The id of the container's service; null if it is no task.</summary>
+    internal string? Service { get; init; }
+
     /// <summary>The addresses to which the kernel forwards the host's port.</summary>
     internal IEnumerable<(IPAddress Container, BoundPort Port)> Forwarded =>
         Served.Where(to => !IsRouted(to.Address.AddressFamily)).Select(to => (to.Address, Port with { Wildcard = null }));

@@ -23,9 +23,10 @@ internal sealed class PortReservations(HostState state, HostKernel kernel, PortF
     private ImmutableArray<RelayedPort>? relayed = [];
 
     private bool relayedIpv6;
+    private ImmutableHashSet<(string?, PortProtocol, int)> relayedIpv6Ports = [];
 
-    /// <summary>Whether the host's addresses have changed the relays. Only the network thread reads it.</summary>
-    internal bool AreRelaysOutdated => relayedIpv6 != state.RelaysIpv6;
+    /// <summary>Whether the host's addresses or the ports' rules have changed the relays. Only the network thread reads it.</summary>
+    internal bool AreRelaysOutdated => relayedIpv6 != state.RelaysIpv6 || !relayedIpv6Ports.SetEquals(state.Ipv6Ports);
 
     internal required PortConflicts Conflicts { get; init; }
 
@@ -131,7 +132,7 @@ internal sealed class PortReservations(HostState state, HostKernel kernel, PortF
     {
         var (wanted, known) = await kernel.Thread.RunAsync(() =>
         {
-            relayedIpv6 = state.RelaysIpv6;
+            (relayedIpv6, relayedIpv6Ports) = (state.RelaysIpv6, state.Ipv6Ports);
             return (state.WantedRelays(), relayed);
         });
         if (known is { } sent && sent.SequenceEqual(wanted))

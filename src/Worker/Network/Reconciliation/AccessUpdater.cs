@@ -1,3 +1,4 @@
+using Orchestrator.Shared.Networking;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Network.Access;
 using Orchestrator.Worker.Network.Kernel;
@@ -13,7 +14,7 @@ internal sealed class AccessUpdater(HostState state, HostKernel kernel, NetworkS
     private AccessPolicy enforced = AccessPolicy.Empty;
 
     /// <summary>Runs on the network thread, before containers and ports are taken over.</summary>
-    internal void Recover() => kernel.Access.Policy = new(store.LoadAccess() ?? AccessTable.Empty);
+    internal void Recover() => Adopt(new(store.LoadAccess() ?? AccessTable.Empty));
 
     /// <exception cref="NetworkException">The kernel refuses the rules.</exception>
     internal async Task UseAsync(AccessTable table)
@@ -21,7 +22,7 @@ internal sealed class AccessUpdater(HostState state, HostKernel kernel, NetworkS
         var policy = new AccessPolicy(table);
         var revokes = await kernel.Thread.RunAsync(() =>
         {
-            kernel.Access.Policy = policy;
+            Adopt(policy);
             kernel.Access.Follow(state);
             (var earlier, enforced) = (enforced, policy);
             return policy.Revokes(earlier);
@@ -33,5 +34,16 @@ internal sealed class AccessUpdater(HostState state, HostKernel kernel, NetworkS
             store.SaveAccess(kernel.Access.Policy.Table);
             kernel.Access.Reconcile(state);
         });
+    }
+
+    private void Adopt(AccessPolicy policy)
+    {
+        kernel.Access.Policy = policy;
+        state.Ipv6Ports =
+        [
+            .. from port in policy.Ports
+               where port.Config.Allow.Contains(AllowedClients.AllIpv6)
+               select ((string?)port.Service.Id.Value, port.Protocol, port.Port),
+        ];
     }
 }

@@ -47,6 +47,9 @@ internal sealed class HostState
     /// <summary>See <see cref="RoutingSettings.RelaysIpv6"/>.</summary>
     internal bool RelaysIpv6 => Routing.RelaysIpv6 || LacksIpv4;
 
+    /// <summary>The services' ports that are meant for all IPv6 clients. These are relayed on every host.</summary>
+    internal ImmutableHashSet<(string? Service, PortProtocol Protocol, int Port)> Ipv6Ports { get; set; } = [];
+
     /// <summary>Whether the host has to forward IPv6 packets: for its own networks, or to the backends of published ports.</summary>
     internal bool UsesIpv6 => Bridged.Any(network => network.Network.Has(AddressFamily.InterNetworkV6))
         || Services.Ports.Any(port => port.Backends.Any(backend => backend.Address.AddressFamily == AddressFamily.InterNetworkV6));
@@ -93,7 +96,8 @@ internal sealed class HostState
         Bridged.Any(network => network.Network.Bridge.Isolated) ? LinkedPortPlan.Build(Sandboxes, Networks) : [];
 
     /// <summary>The ports that the shim relays, because the kernel cannot forward them.</summary>
-    internal ImmutableArray<RelayedPort> WantedRelays() => PortRelayPlan.Build(ContainerPorts(), HealthyServices.Ports, RelaysIpv6);
+    internal ImmutableArray<RelayedPort> WantedRelays() =>
+        PortRelayPlan.Build(ContainerPorts(), HealthyServices.Ports, RelaysIpv6, Ipv6Ports);
 
     /// <summary>
     /// The endpoint that has the family's default route; null if all networks with the family are internal, or their plugins have named no
@@ -216,7 +220,7 @@ internal sealed class HostState
                 ? [.. endpoints.Take(1).SelectMany(endpoint => endpoint.Addresses, (_, address) => new PortDestination(address))]
                 : routed;
             foreach (var port in file.Sandbox.Ports)
-                yield return new(port, destinations, IsInternal: routed.IsEmpty);
+                yield return new(port, destinations, IsInternal: routed.IsEmpty) { Service = file.Request.Service };
         }
     }
 

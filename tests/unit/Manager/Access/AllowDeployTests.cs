@@ -57,6 +57,7 @@ public sealed class AllowDeployTests
     [InlineData(Service, 400)]
     [InlineData(Port, 400)]
     [InlineData(Default, 200)]
+    [InlineData("services: {db: {ports: ['0.0.0.0:15432:5432']}}", 200)]
     public async Task An_older_node_refuses_a_stated_rule_but_not_a_default(string file, int status)
     {
         var older = Scene.NodeOf(9);

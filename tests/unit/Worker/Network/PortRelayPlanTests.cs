@@ -36,8 +36,16 @@ public sealed class PortRelayPlanTests
         string hostIp, bool isInternal, string relayed) =>
         Assert.Equal(relayed, Relays(Port(hostIp, "10.0.0.2") with { IsInternal = isInternal }, relaysIpv6: true));
 
+    [Theory]
+    [InlineData("db", "::>127.0.0.1:8080")]
+    [InlineData("web", "")]
+    [InlineData(null, "")]
+    public void A_port_for_all_IPv6_clients_is_relayed_to_an_IPv4_task_of_its_service(string? service, string relayed) =>
+        Assert.Equal(relayed, Relays(Port("", "10.0.0.2") with { Service = service }, relaysIpv6: false));
+
     private static string Relays(PublishedContainerPort port, bool relaysIpv6) => string.Join(
-        ' ', PortRelayPlan.Build([port], [], relaysIpv6).Select(relay => $"{relay.From.HostIp}>{relay.Address}:{relay.Port}"));
+        ' ', PortRelayPlan.Build([port], [], relaysIpv6, [("db", PortProtocol.Tcp, 8080)])
+            .Select(relay => $"{relay.From.HostIp}>{relay.Address}:{relay.Port}"));
 
     private static PublishedContainerPort Port(string hostIp, string addresses)
     {

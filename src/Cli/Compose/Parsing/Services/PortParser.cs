@@ -3,7 +3,6 @@ using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Cli.Compose.Values;
 using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Networking;
 using Orchestrator.Shared.Validation;
 
 namespace Orchestrator.Cli.Compose.Parsing.Services;
@@ -17,6 +16,7 @@ internal static class PortParser
     internal static List<PortConfig> Read(MapReader body, StackBudget budget)
     {
         var ports = new List<PortConfig>();
+        var stated = new Dictionary<PortConfig, IReadOnlyList<string>>();
         foreach (var item in body.Items("ports"))
         {
             var before = ports.Count;
@@ -30,7 +30,7 @@ internal static class PortParser
                         body.Problems.Add(scalar.At, $"{body.Subject}.ports: {parsed.Error}");
                     break;
                 case MappingNode map:
-                    ports.AddRange(Long(body.Nested(map, "ports")));
+                    ports.AddRange(Long(body.Nested(map, "ports"), stated));
                     break;
                 default:
                     body.Wrong(item, "ports", "a list of PUBLISHED:TARGET");
@@ -40,7 +40,13 @@ internal static class PortParser
             budget.At = item.At;
             budget.Count(ValuesPerPort * (ports.Count - before), ports.Skip(before).Sum(port => (long)(port.Name?.Length ?? 0)));
         }
-        ports = [.. ports.GroupBy(Identity).Select(Join)]; // 0.0.0.0:80:80 beside [::]:80:80 is one port
+
+        // 0.0.0.0:80:80 beside [::]:80:80 is one port. An entry without "allow" does not open the port of an earlier one.
+        ports =
+        [
+            .. from same in ports.GroupBy(Identity)
+               select same.Last() with { Allow = stated.GetValueOrDefault(same.Key) ?? PortSpecs.JoinClients([.. same]) },
+        ];
         foreach (var twice in ServiceSpecValidation.DuplicatePorts(ports))
             body.Problems.Add(body.Take("ports")!.At, $"{body.Subject}.ports publishes {twice} more than once");
         return ports;
@@ -50,11 +56,8 @@ internal static class PortParser
     private static PortConfig Identity(PortConfig port) =>
         port.PublishedPort == 0 ? port with { Allow = [] } : port with { Name = null, PublishMode = "", Allow = [] };
 
-    /// <summary>An entry without <c>allow</c> does not open the port of an earlier one.</summary>
-    private static PortConfig Join(IEnumerable<PortConfig> same) =>
-        same.Last() with { Allow = (same.LastOrDefault(AllowedClients.IsStated) ?? same.Last()).Allow };
-
-    private static IReadOnlyList<PortConfig> Long(MapReader map)
+    /// <param name="stated">Gets the entry's <c>allow</c>, by the <see cref="Identity"/> of its ports.</param>
+    private static List<PortConfig> Long(MapReader map, Dictionary<PortConfig, IReadOnlyList<string>> stated)
     {
         var target = map.Parse("target", PortSpecs.One, ScalarType.Number);
         if (map.Lacks("target"))
@@ -64,7 +67,7 @@ internal static class PortParser
         var mode = map.OneOf("mode", "ingress", "host") ?? "ingress";
         var name = map.Text("name");
         var address = HostIp(map);
-        var (hasAddress, allow) = (!map.Lacks("host_ip"), AllowParser.ReadClients(map));
+        var allow = AllowParser.ReadClients(map);
         map.TextOrNumber("app_protocol");
         map.Close();
         if (target is null)
@@ -73,8 +76,11 @@ internal static class PortParser
         var parsed = PortSpecs.Parse($"{published}:{inside}", published ?? "", inside, protocol);
         if (parsed.Error is null)
         {
-            var ports = parsed.Value.Select(p => p with { Name = name, PublishMode = mode, HostIp = address });
-            return [.. ports.Select(port => PortSpecs.WithClients(port, hasAddress, allow))];
+            var ports = parsed.Value.Select(p => p with { Name = name, PublishMode = mode })
+                .Select(port => PortSpecs.WithClients(port, address, allow)).ToList();
+            if (allow is not null)
+                ports.ForEach(port => stated[Identity(port)] = allow);
+            return ports;
         }
 
         map.Problems.Add(map.At, $"{map.Subject}: {parsed.Error}");

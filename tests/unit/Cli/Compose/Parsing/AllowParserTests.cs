@@ -27,12 +27,19 @@ public sealed class AllowParserTests
     [InlineData("'5432:5432'", "private")]
     [InlineData("'5432'", "private")]
     [InlineData("{target: 6379, published: 7000, mode: host}", "private")]
-    [InlineData("'0.0.0.0:5432:5432'", "")]
+    [InlineData("'0.0.0.0:5432:5432'", "0.0.0.0/0")]
+    [InlineData("'[::]:25435:5432'", "::/0")]
+    [InlineData("'[::]:8080:80'", "::/0")]
+    [InlineData("'0.0.0.0:5432:5432', '[::]:5432:5432'", "")]
+    [InlineData("'8080:80', '[::]:8080:80'", "")]
+    [InlineData("'5432:5432', '[::]:5432:5432'", "::/0 private")]
+    [InlineData("{target: 5432, published: 5432, host_ip: '::', mode: host}", "::/0")]
+    [InlineData("{target: 80, host_ip: 0.0.0.0, mode: host}", "")]
     [InlineData("'192.168.1.5:5432:5432'", "")]
-    [InlineData("{target: 5432, published: 5432, host_ip: 0.0.0.0}", "")]
+    [InlineData("{target: 5432, published: 5432, host_ip: 0.0.0.0}", "0.0.0.0/0")]
     [InlineData("'8080:80'", "")]
     [InlineData("{target: 5432, published: 5432, x-orch: {allow: [203.0.113.7, '2001:db8::/32']}}", "2001:db8::/32 203.0.113.7")]
-    public void A_database_port_without_an_address_or_a_rule_is_private_also_in_its_recovered_file(string port, string expected)
+    public void A_port_admits_what_its_number_address_or_rule_says_also_in_its_recovered_file(string port, string expected)
     {
         var spec = Database($"ports: [{port}]");
         var recovered = Read(ComposeWriter.Write(RecoveredFile.Build(new() { Services = [spec] }, "shop", _ => null)));
@@ -45,6 +52,8 @@ public sealed class AllowParserTests
     [InlineData("'8080:80'", "203.0.113.7")]
     [InlineData("{target: 80, published: 8080, mode: host}", "203.0.113.7")]
     [InlineData("{target: 80, published: 8080, x-orch: {allow: private}}", "private")]
+    [InlineData("'0.0.0.0:8080:80'", "203.0.113.7")]
+    [InlineData("{target: 80, published: 8080, x-orch: {allow: 0.0.0.0/0}}", "0.0.0.0/0")]
     public void A_later_file_opens_a_port_only_by_a_rule_of_its_own(string later, string expected)
     {
         var spec = Database("ports: [{target: 80, published: 8080, x-orch: {allow: [203.0.113.7]}}]", $"ports: [{later}]");
