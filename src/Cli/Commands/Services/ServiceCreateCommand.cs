@@ -43,7 +43,7 @@ internal static class ServiceCreateCommand
             };
             spec = payloads.Apply(call, flags.Apply(call, spec, EnvFileFlag.Read(call, call.Get(envFile))));
             spec = routes.Apply(call, spec);
-            await AccessSupport.RequireAsync(call, [spec], stop);
+            spec = await AccessSupport.FitAsync(call, spec, stop);
             if (!call.Get(resolve))
                 spec = spec.WithImage(await call.ResolveAsync(call.Get(image), stop));
             var asked = call.Get(auth)

@@ -75,7 +75,7 @@ internal static class ServiceUpdateCommand
         Invocation call, Service service, ServiceSpec spec, CancellationToken stop, RegistryHeader? asked = null,
         QuestionPrompt? prompt = null)
     {
-        await AccessSupport.RequireAsync(call, [spec], stop);
+        spec = await AccessSupport.FitAsync(call, spec, stop);
 
         // An empty address removes the old one. Without an address, the port would keep it.
         if (spec.EndpointSpec is { Ports.Count: > 0 } endpoint)

@@ -47,7 +47,7 @@ internal sealed class ImageStages(
     internal async Task<PinnedStack> PinAsync(BuildResults builds, CancellationToken stop)
     {
         var (spec, tags) = (StackConversion.Convert(project.File, project.Stack, options.Prune), CreateTags());
-        await AccessSupport.RequireAsync(call, spec.Services, stop);
+        spec = spec with { Services = await AccessSupport.FitAsync(call, spec.Services, stop) };
         var kept = await FindSkippedImagesAsync(stop);
         var lookups = await tags.PrepareAsync(selection.Chosen.Where(service => !builds.Has(project.ImageOf(service))), stop);
         if (call.Client.CanPrefetch)

@@ -92,7 +92,7 @@ public sealed class RouteFlagTests
         spec.Orch!.Routes.Select(route => string.Join(' ', RouteText.Options(route).Select(option => $"{option.Key}={option.Value}")));
 
     private static async Task<FakeEngine> EngineAsync() => (await FakeEngine.StartAsync())
-        .On("GET /services/web", Web).On("GET /services", "[]").On("GET /tasks", "[]").On("GET /networks", "[]")
+        .On("GET /services/web", Web).On("GET /services", "[]").On("GET /tasks", "[]").On("GET /networks", "[]").On("GET /nodes", "[]")
         .On("GET /orch/routes", "[]").On("POST /services/s/update", "{}").On("POST /services/create", """{"ID":"s"}""");
 
     private static async Task<ServiceSpec> SendAsync(FakeEngine engine, string command, params string[] args)
