@@ -17,6 +17,12 @@ public sealed record NodeCondition
     /// <summary>The time at which the node first noticed the fault, by its own clock.</summary>
     public DateTimeOffset Since { get; init; }
 
+    /// <summary>The subject of <see cref="ConditionTypes.FirewallBlocks"/> for the connections to all published ports.</summary>
+    public const string PublishedPortsSubject = "published";
+
+    /// <summary>Whether it says that the firewall drops the connections to all published ports.</summary>
+    public bool ClosesPublishedPorts() => Type == ConditionTypes.FirewallBlocks && Subject == PublishedPortsSubject;
+
     /// <summary>Whether it says that another program holds the published port.</summary>
     public bool IsConflictAt(PortConfig port) => Type == ConditionTypes.PortConflict
         && Subject == (string.IsNullOrEmpty(port.HostIp) ? "" : port.HostIp + ":")

@@ -24,6 +24,9 @@ public sealed record RouteOverview
     /// <summary>On every node with a proxy, another program holds the route's port, or the firewall denies it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsBlocked { get; init; }
 
+    /// <summary>The ready nodes with a proxy whose firewall denies the port of <see cref="Url"/> to all clients.</summary>
+    public IReadOnlyList<string> DeniedOn { get; init => field = value ?? []; } = [];
+
     /// <summary>Null for a route without HTTPS.</summary>
     public CertificateOverview? Certificate { get; init; }
 

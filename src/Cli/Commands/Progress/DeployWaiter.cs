@@ -135,6 +135,7 @@ internal sealed class DeployWaiter(Invocation call, ServiceWaiter services, stri
         var verdicts = services.Verdicts();
         foreach (var failure in status.Steps.Select(step => step.Failure).OfType<DeployFailure>())
             await verdicts.ExplainAsync(failure, stop);
+        await verdicts.ExplainRefusalAsync(stack, status, stop);
         await call.WarnAsync(verdicts.HasNamedCause ? [] : DeployOutcomePlan.DescribeUnstarted(status, Created));
         if (status.State == DeployState.RolledBack)
             await verdicts.WriteSkippedMigrationsAsync(status, stop);

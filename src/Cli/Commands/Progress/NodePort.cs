@@ -1,5 +1,7 @@
 using System.Net;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
+using Orchestrator.Shared.Model.Networking;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Networking;
 
@@ -23,6 +25,9 @@ internal enum PortReach
     /// <summary>It has an <c>allow</c>.</summary>
     Allowed,
 
+    /// <summary>It is published on <c>[::]</c>.</summary>
+    Ipv6,
+
     /// <summary>The node's firewall denies it, except to some clients.</summary>
     Limited,
     Open,
@@ -36,6 +41,9 @@ internal sealed record NodePort(Node? Node, PortConfig Stated)
     /// <summary>With the node's address for ports that name none.</summary>
     internal PortConfig Port => string.IsNullOrEmpty(Stated.HostIp) ? Stated with { HostIp = Node?.Description?.PublishAddress } : Stated;
 
+    /// <summary>The nodes of the service's tasks, to which the routing mesh forwards. Empty if they are not known.</summary>
+    internal IReadOnlyList<Node?> Targets { get; init; } = [];
+
     internal PortReach Reach
     {
         get
@@ -44,12 +52,29 @@ internal sealed record NodePort(Node? Node, PortConfig Stated)
                 return PortReach.Held;
             if (IPAddress.TryParse(Port.HostIp, out var address) && IPAddress.IsLoopback(address))
                 return PortReach.Local;
-            var denials = (Node?.Description?.DeniedPorts ?? []).Where(denied => denied.Contains(Port)).ToList();
-            if (denials.Exists(denied => !denied.HasExceptions))
+            var denials = ListDenials(Node);
+            var isDeniedHere = denials.Exists(denied => !denied.HasExceptions);
+            var deniesAllPorts = Node?.Status.Conditions.Any(condition => condition.ClosesPublishedPorts()) == true;
+            var isDeniedAtTasks = IsDeniedAtTasks(denied => !denied.HasExceptions);
+            if (isDeniedHere || deniesAllPorts || isDeniedAtTasks)
                 return PortReach.Denied;
-            if (Stated.Allow.Count > 0)
-                return AllowedClients.HasDefault(Stated) ? PortReach.Private : PortReach.Allowed;
-            return denials.Count == 0 ? PortReach.Open : PortReach.Limited;
+            var isLimited = denials.Count > 0 || IsDeniedAtTasks(_ => true);
+            return (IsOutdated ? [] : Stated.Allow) switch
+            {
+                [] or [AllowedClients.AllIpv4] => isLimited ? PortReach.Limited : PortReach.Open,
+                [AllowedClients.AllIpv6] => PortReach.Ipv6,
+                _ => AllowedClients.HasDefault(Stated) ? PortReach.Private : PortReach.Allowed,
+            };
         }
     }
+
+    /// <summary>The node runs a release that does not know a port's rule.</summary>
+    private bool IsOutdated =>
+        Node?.Description?.Engine.EngineVersion is { Length: > 0 } && !ClusterCapabilities.AccessRules.IsSupportedBy(Node);
+
+    /// <summary>A task's node forwards the connections from other nodes too, so its rules for forwarded packets apply to them.</summary>
+    private bool IsDeniedAtTasks(Predicate<DeniedPorts> counts) =>
+        Targets.Count > 0 && Targets.All(node => ListDenials(node).Exists(denied => denied.IsForwarded && counts(denied)));
+
+    private List<DeniedPorts> ListDenials(Node? node) => [.. (node?.Description?.DeniedPorts ?? []).Where(denied => denied.Contains(Port))];
 }

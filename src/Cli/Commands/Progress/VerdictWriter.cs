@@ -27,7 +27,7 @@ internal sealed class VerdictWriter(Invocation call, WaitBaseline baseline)
     /// <summary>Leaves out the addresses. Warnings and failures are still printed.</summary>
     internal bool Quiet { get; init; }
 
-    /// <summary>A task's last lines have shown the cause of its failure, so a guess at another one would mislead.</summary>
+    /// <summary>The cause of a task's failure has been named, so a guess at another one would mislead.</summary>
     internal bool HasNamedCause { get; private set; }
 
     /// <summary>For services that all run. Returns false if other programs hold all ports of one of them.</summary>
@@ -38,9 +38,12 @@ internal sealed class VerdictWriter(Invocation call, WaitBaseline baseline)
         var services = watch.Services.Where(s => tasksOf[s.Id].Any()).OrderBy(s => s.Spec.Name, StringComparer.Ordinal).ToList();
         var nodes = await ReadNodesAsync(services, watch.Nodes, stop);
         var blocked = services.FindAll(s => s.ServiceStatus?.Verdict?.Problem?.Type == ProblemTypes.PortsBlocked);
-        var untouched = watch.Services.Where(s => Stack is not null && baseline.IsUntouched(s, tasksOf[s.Id])).ToList();
-        var reachable = services.ExceptBy(blocked.Concat(untouched).Select(s => s.Id), s => s.Id);
-        foreach (var line in Quiet ? [] : reachable.SelectMany(s => ServiceAddressPlan.Describe(s, [.. tasksOf[s.Id]], nodes)))
+        var untouched = watch.Services.Where(s => Stack is not null && baseline.IsUntouched(s, tasksOf[s.Id]))
+            .Select(s => s.Id).ToHashSet();
+        var addresses = services.ExceptBy(blocked.Select(s => s.Id), s => s.Id).SelectMany(s => untouched.Contains(s.Id)
+            ? ServiceAddressPlan.DescribeDenials(s, [.. tasksOf[s.Id]], nodes)
+            : ServiceAddressPlan.Describe(s, [.. tasksOf[s.Id]], nodes));
+        foreach (var line in Quiet ? [] : addresses)
             await call.Shell.Out.WriteLineAsync($"{line}");
         await WriteRoutesAsync(watch.Services, untouched, stop);
         await call.WarnAsync(services.SelectMany(s => PortWarningPlan.Find(s, tasksOf[s.Id], nodes)));
@@ -86,6 +89,20 @@ internal sealed class VerdictWriter(Invocation call, WaitBaseline baseline)
             await WriteLastLinesAsync(failure.Service ?? id.Value, new(), id, stop);
     }
 
+    /// <summary>A refused connection only hangs, so a migration's log does not show that an <c>allow</c> is the cause.</summary>
+    internal async Task ExplainRefusalAsync(string stack, DeployStatus deploy, CancellationToken stop)
+    {
+        var step = deploy.Steps.FirstOrDefault(one => one is { State: DeployState.Migrating, Failure.IsTakenOver: false });
+        if (HasNamedCause || step?.Failure?.Service is not { } name)
+            return;
+        var specs = (await ReadServicesAsync(stack, stop)).Select(service => service.Spec).ToList();
+        if (specs.Find(spec => spec.Name == name) is not { } migration)
+            return;
+        var plan = new RefusedMigrationPlan(migration, specs);
+        HasNamedCause = plan.IsCause;
+        await call.WarnAsync(plan.Describe());
+    }
+
     /// <summary>An automatic rollback holds each migration to which it has given an earlier spec.</summary>
     internal async Task WriteSkippedMigrationsAsync(DeployStatus deploy, CancellationToken stop)
     {
@@ -99,15 +116,16 @@ internal sealed class VerdictWriter(Invocation call, WaitBaseline baseline)
     }
 
     /// <summary>The problems of labels are left out: the manager's response to the change has named them.</summary>
-    private async Task WriteRoutesAsync(IEnumerable<Service> services, List<Service> untouched, CancellationToken stop)
+    private async Task WriteRoutesAsync(IEnumerable<Service> services, HashSet<ServiceId> untouched, CancellationToken stop)
     {
         var ids = services.Where(RouteQueries.MayHaveRoutes).Select(s => s.Id).ToHashSet();
         if (ids.Count == 0)
             return;
         var routes = (await ReadOptionalAsync(() => call.Client.RoutesAsync(stop))).Where(route => ids.Contains(route.ServiceId))
             .OrderBy(route => route.ServiceName, StringComparer.Ordinal).ToList();
-        var changed = routes.GroupBy(route => route.ServiceId).ExceptBy(untouched.Select(s => s.Id), own => own.Key);
-        foreach (var line in Quiet ? [] : changed.SelectMany(own => ServiceAddressPlan.Describe([.. own])))
+        var addresses = routes.GroupBy(route => route.ServiceId).SelectMany(
+            own => untouched.Contains(own.Key) ? ServiceAddressPlan.DescribeDenials([.. own]) : ServiceAddressPlan.Describe([.. own]));
+        foreach (var line in Quiet ? [] : addresses)
             await call.Shell.Out.WriteLineAsync($"{line}");
         await call.WarnAsync(
             routes.SelectMany(route => route.Problems.Except(route.LabelProblems).Select(p => $"WARNING: {route.Url}: {p}")));
@@ -172,10 +190,15 @@ internal sealed class VerdictWriter(Invocation call, WaitBaseline baseline)
             await ExplainLoginAsync(Stack, stop);
     }
 
-    private async Task ExplainLoginAsync(string stack, CancellationToken stop)
+    private Task<IReadOnlyList<Service>> ReadServicesAsync(string stack, CancellationToken stop)
     {
         var filters = EngineClient.Filters(Flags.Filters(null, ("label", $"{StackSpec.NamespaceLabel}={stack}")));
-        var services = await ReadOptionalAsync<Service>(EngineClient.Query("/services", ("filters", filters)), stop);
+        return ReadOptionalAsync<Service>(EngineClient.Query("/services", ("filters", filters)), stop);
+    }
+
+    private async Task ExplainLoginAsync(string stack, CancellationToken stop)
+    {
+        var services = await ReadServicesAsync(stack, stop);
         var volumes = await ReadOptionalAsync(() => call.Client.OwnedVolumesAsync(stop));
         var lines = RefusedLoginPlan.Describe(stack, services, volumes.Select(one => one.Volume));
         HasNamedCause = lines.Count > 0;
@@ -195,11 +218,14 @@ internal sealed class VerdictWriter(Invocation call, WaitBaseline baseline)
     {
         if (!services.Exists(s => s.Endpoint.Ports.Count > 0))
             return [];
-        var needsAll = services.Exists(s => PortWarningPlan.Conflicts(s, troubled).Any()
-            || s.Endpoint.Ports.Any(p => p.PublishMode == "host" || troubled.Any(node => new NodePort(node, p).Reach != PortReach.Open)));
+        var needsAll = services.Exists(s => PortWarningPlan.Conflicts(s, troubled).Any() || s.Endpoint.Ports.Any(MayDiffer));
         var filters = needsAll ? null : EngineClient.Filters(Flags.Filters(null, ("role", "manager")));
         var nodes = await ReadOptionalAsync<Node>(EngineClient.Query("/nodes", ("filters", filters)), stop);
         return [.. nodes.OrderBy(NodeFaults.NameOf, StringComparer.Ordinal)];
+
+        // A worker of the last release does not know a port's rule.
+        bool MayDiffer(PortConfig port) => port.PublishMode == "host" || port.Allow.Count > 0
+            || troubled.Any(node => new NodePort(node, port).Reach != PortReach.Open);
     }
 
     private Task<IReadOnlyList<T>> ReadOptionalAsync<T>(string path, CancellationToken stop) =>

@@ -23,8 +23,8 @@ internal static class RouteOverviews
     {
         if (state.RouteIndex.IsEmpty)
             return [];
-        var (nodes, denied) = (ProxyNodes.List(state).ToList(), ProxyPorts.ListDenied(state));
-        List<int> closed = [.. ProxyPorts.ListClosed(state), .. denied];
+        var (nodes, closed) = (ProxyNodes.List(state).ToList(), ProxyPorts.ListClosed(state));
+        var (denying, ready) = (ProxyPorts.ListDenying(state, nodes), nodes.Count(node => node.Status.State == NodeState.Ready));
         var (config, isRedacted) = (state.RouteIndex.Config, request.IsRedacted || request.Deployer is not null);
         var proxies = DescribeProxies(state, nodes, condition => condition.StopsProxy(), isRedacted);
         var tcpPorts = state.RouteIndex.TcpPorts.ToDictionary(port => port, port => DescribeProxies(
@@ -42,12 +42,15 @@ internal static class RouteOverviews
             var labels = request.IsRedacted && service.Problems.Count > 0
                 ? [$"a label is not understood: {Confidential.Hidden}"]
                 : service.Problems;
+            var deniedOn = denying[ProxyPorts.FindPort(config, found.Route)]
+                .Select(node => VolumeReasons.Hostname(state, node.Id)).Order(StringComparer.Ordinal).ToList();
+            var isDenied = deniedOn.Count > 0 && deniedOn.Count == ready;
             string?[] problems =
             [
                 found.Problem?.Line ?? (found is { Forwards: true, Backends: [] } && !isIdle ? NoTask : null),
                 nodes.Count == 0 ? RouteProblems.FindNoProxy(state, service, found.Route).Line : proxies,
                 tcpPorts.GetValueOrDefault(found.Route.Published ?? 0),
-                ProxyPorts.Block(config, found.Route, denied) ? Denied : null,
+                isDenied ? Denied : null,
                 RouteProblems.FindRecordProblem(state, service, found.Route)?.Line,
             ];
             return new()
@@ -55,7 +58,7 @@ internal static class RouteOverviews
                 Route = found.Route, ServiceId = service.Id, ServiceName = service.Name, Url = Url(config, found.Route),
                 Backends = found.Backends, IsScaledToZero = isIdle, Certificate = CertificateOverviews.Build(state, found.Route, now),
                 Problems = [.. problems.OfType<string>(), .. labels], LabelProblems = labels,
-                IsBlocked = ProxyPorts.Block(config, found.Route, closed),
+                IsBlocked = isDenied || ProxyPorts.Block(config, found.Route, closed), DeniedOn = deniedOn,
             };
         }
     }

@@ -21,13 +21,16 @@ internal static class ProxyPorts
         ];
     }
 
-    /// <summary>The ports that the firewall of every ready node with a proxy denies to all clients.</summary>
-    internal static List<int> ListDenied(ClusterState state)
-    {
-        var proxies = state.Nodes.Values.Where(node => IsReadyProxy(state, node)).ToList();
-        var ports = state.RouteIndex.Config.ListPorts().Concat(state.RouteIndex.TcpPorts);
-        return proxies.Count == 0 ? [] : [.. ports.Where(port => proxies.TrueForAll(node => Denies(node, port)))];
-    }
+    /// <summary>The ready nodes with a proxy, by the ports that their firewalls deny to all clients.</summary>
+    internal static ILookup<int, Node> ListDenying(ClusterState state, List<Node> proxies) => (
+        from port in state.RouteIndex.Config.ListPorts().Concat(state.RouteIndex.TcpPorts).Distinct()
+        from node in proxies
+        where node.Status.State == NodeState.Ready && Denies(node, port)
+        select (port, node)).ToLookup(one => one.port, one => one.node);
+
+    /// <summary>The port of the route's URL.</summary>
+    internal static int FindPort(ProxyConfig config, HttpRoute route) =>
+        route.Schemes == RouteSchemes.Http ? config.HttpPort ?? ProxyConfig.DefaultHttpPort : config.FindTlsPort(route);
 
     /// <summary>Whether no visitor reaches the route.</summary>
     internal static bool Block(ProxyConfig config, HttpRoute route, List<int> closed)

@@ -63,7 +63,7 @@ public sealed class FirewallCheck(Firewall firewall, HostLinks host)
             var command = inbound.Chain is { Table: Firewall.FirewalldTable, Name: "filter_FORWARD_dnat" }
                 ? "set StrictForwardPorts=no in /etc/firewalld/firewalld.conf, then run: firewall-cmd --reload"
                 : FirewallAdvice.Forwarding(firewall, inbound, links);
-            yield return new("published" + suffix, $"connections to published ports{of}", command);
+            yield return new(NodeCondition.PublishedPortsSubject + suffix, $"connections to published ports{of}", command);
         }
     }
 

@@ -54,6 +54,28 @@ public sealed class DeployWaiterTests
             (await DeployAsync(engine)).Error, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("hello_api", "hello_db", true, false)]
+    [InlineData("hello_api", "hello_cache", true, true)]
+    [InlineData("hello_*", "hello_db", false, true)]
+    public async Task A_migration_that_its_dependency_refuses_is_sent_to_allow_and_not_to_depends_on(
+        string allowed, string needed, bool namesAllow, bool namesDependsOn)
+    {
+        var failure = Step("migrating", ""","Failure":{"Service":"hello_web","Message":"hello_web: task: non-zero exit (1)"}""");
+        await using var engine = await StartAsync($"[{Deploy(7, "failed", failure, """{"State":"updating"}""")}]");
+        var created = Accepted.Replace("]}", """,{"Kind":"service","Name":"hello_api","Id":"api","Action":"created"}]}""");
+        engine.On("PUT /orch/stacks/hello", created).On("GET /services", $$"""
+            [{"ID":"db","Spec":{"Name":"hello_db","TaskTemplate":{},"Orch":{"Allow":["{{allowed}}"]} } },
+             {"ID":"web","Spec":{"Name":"hello_web","TaskTemplate":{},"Orch":{"DependsOn":[{"Service":"{{needed}}"}]} } }]
+            """);
+
+        var error = (await DeployAsync(engine)).Error;
+
+        Assert.Equal(
+            (namesAllow, namesDependsOn),
+            (error.Contains("x-orch.allow", StringComparison.Ordinal), error.Contains("depends_on", StringComparison.Ordinal)));
+    }
+
     [Fact]
     public async Task A_deploy_that_was_rolled_back_fails_although_all_services_run()
     {

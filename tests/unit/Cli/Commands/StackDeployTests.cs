@@ -58,6 +58,24 @@ public sealed class StackDeployTests
         Assert.Equal(warns, (await DeployAsync(engine)).Error.Contains("WARNING: lost", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData(8080, "hello_web is closed by a rule of the node's firewall at 10.0.0.1:8080 (on every node)")]
+    [InlineData(22, null)]
+    public async Task An_unchanged_deploy_repeats_only_that_a_firewall_closes_a_port(int denied, string? line)
+    {
+        var description = $$""" "Description":{"DeniedPorts":[{"Protocol":"tcp","First":{{denied}},"Last":{{denied}}}]},"Spec" """;
+        await using var engine = await FakeEngine.StartAsync();
+        engine.On("GET /services", $"[{ListedService.Json}]").On("GET /tasks", $"[{ListedService.Task("running")}]")
+            .On("GET /nodes", Nodes.Replace("\"Spec\"", description, StringComparison.Ordinal))
+            .On("PUT /orch/stacks/hello",
+                """{"Plan":{},"Changes":[{"Kind":"service","Name":"hello_web","Id":"svc1svc1svc1svc1svc1svc1s","Action":"unchanged"}]}""")
+            .OnWatch($$"""{"Services":[{{ListedService.Json}}],"Tasks":[{{ListedService.Task("running")}}]}""");
+
+        var ran = await DeployAsync(engine);
+
+        Assert.Equal((0, line), (ran.Code, ran.Out.Split('\n').SingleOrDefault(text => text.Contains(":808", StringComparison.Ordinal))));
+    }
+
     [Fact]
     public async Task The_progress_is_shown_until_the_stack_runs()
     {

@@ -56,12 +56,51 @@ public sealed class VerdictTests
         var task = Running(1, new() { PortStatus = new() { Ports = [own] } });
         Assert.Equal(
             ["web is closed by a rule of the node's firewall at 10.0.0.1:8090"], ServiceAddressPlan.Describe(Web(own), [task], [denied]));
-
-        static Node Denying(int number, DeniedPorts ports) => NodeAt(number) with { Description = new() { DeniedPorts = [ports] } };
-
-        static IEnumerable<string> Describe(Service service, params Node[] nodes) =>
-            ServiceAddressPlan.Describe(service, [Running(1)], nodes);
     }
+
+    [Fact]
+    public void Only_the_port_that_some_node_closes_is_said_not_to_be_on_every_node() => Assert.Equal(
+        ["web answers at 10.0.0.2:8090 (not on every node)", "web answers at 10.0.0.1:8091 (on every node)"],
+        Describe(Web(Http, Http with { PublishedPort = 8091 }), Denying(1, new("tcp", 8090, 8090)), Free));
+
+    [Fact]
+    public void A_forward_denial_closes_the_port_on_every_node_if_all_tasks_are_behind_it()
+    {
+        Node[] nodes = [Denying(1, new("tcp", 80, 80) { IsForwarded = true }), Free];
+
+        Assert.Equal(["web is closed by a rule of the node's firewall at 10.0.0.1:8090 (on every node)"], Describe(Web(Http), nodes));
+        Assert.Equal(
+            ["web answers at 10.0.0.2:8090 (not on every node)"], ServiceAddressPlan.Describe(Web(Http), [Running(1), Running(2)], nodes));
+    }
+
+    [Theory]
+    [InlineData(NodeCondition.PublishedPortsSubject, "Denied")]
+    [InlineData("2377/tcp", "Open")]
+    public void A_firewall_that_drops_all_published_ports_closes_each(string subject, string reach)
+    {
+        var node = NodeAt(1, new NodeCondition { Type = ConditionTypes.FirewallBlocks, Subject = subject, Message = "" });
+
+        Assert.Equal(reach, $"{new NodePort(node, Http).Reach}");
+    }
+
+    [Fact]
+    public void A_route_that_some_firewalls_deny_is_said_to_be_closed_there()
+    {
+        const string Closed = "web is closed by a rule of the firewall at https://a.test on host2, host3";
+        var open = new RouteOverview { Route = new() { Host = "b.test" }, ServiceName = "web", Url = "http://b.test", Backends = ["x:80"] };
+        RouteOverview[] routes = [open with { Url = "https://a.test", DeniedOn = ["host2", "host3"] }, open];
+
+        Assert.Equal(["web answers at https://a.test (not on every node), http://b.test", Closed], ServiceAddressPlan.Describe(routes));
+        Assert.Equal([Closed], ServiceAddressPlan.DescribeDenials(routes));
+    }
+
+    [Theory]
+    [InlineData("0.0.0.0/0", "0.16.0", "web answers at 10.0.0.2:8090 (on every node)")]
+    [InlineData("::/0", "0.16.0", "web answers only IPv6 clients, at [::]:8090 (on every node)")]
+    [InlineData("private", "0.15.0", "web answers at 10.0.0.2:8090 (on every node)")]
+    public void An_implied_rule_is_described_as_the_node_applies_it(string allow, string release, string line) => Assert.Equal(
+        [line],
+        Describe(Web(Http with { Allow = [allow] }), Free with { Description = new() { Engine = new() { EngineVersion = release } } }));
 
     [Theory]
     [InlineData(80, "203.0.113.7", "Allowed")]
@@ -176,6 +215,11 @@ public sealed class VerdictTests
             "See: orch service ps web",
             OutagePlan.Remedy(updated with { UpdateStatus = new() { State = UpdateState.RollbackCompleted } }, "shop"));
     }
+
+    private static Node Denying(int number, DeniedPorts ports) => NodeAt(number) with { Description = new() { DeniedPorts = [ports] } };
+
+    private static IEnumerable<string> Describe(Service service, params Node[] nodes) =>
+        ServiceAddressPlan.Describe(service, [Running(1)], nodes);
 
     private static Service Web(params PortConfig[] ports) => new()
     {

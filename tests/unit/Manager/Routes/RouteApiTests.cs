@@ -112,6 +112,22 @@ public sealed class RouteApiTests : AppliedApiScene
 
         var row = Assert.Single(await ListAsync());
         Assert.Equal((isBlocked, isBlocked ? 1 : 0), (row.IsBlocked, row.Problems.Count));
+        Assert.Equal(port == 443 && !excepts ? Scene.State.Nodes.Count - (isEverywhere ? 0 : 1) : 0, row.DeniedOn.Count);
+    }
+
+    [Fact]
+    public async Task A_route_names_the_nodes_that_deny_the_port_of_its_URL_although_HTTP_is_open()
+    {
+        await RunAsync(Site with { Port = 80 });
+        Scene.Do(new JoinNode(Scene.NodeOf(7)) { At = Scene.Now });
+        var node = Scene.State.Nodes[Scene.NodeOf(7).Id];
+        var description = node.Description! with { DeniedPorts = [new("tcp", 443, 443)] };
+        Scene.Do(new RegisterNode(node.Id, description, "") { At = Scene.Now, Rules = ApplyRules.Newest });
+
+        var row = Assert.Single(await ListAsync());
+
+        Assert.Equal([description.Hostname], row.DeniedOn);
+        Assert.False(row.IsBlocked);
     }
 
     private Task<IReadOnlyList<RouteOverview>> ListAsync() => GetAsync<IReadOnlyList<RouteOverview>>("/orch/routes");
