@@ -38,7 +38,8 @@ internal sealed class VariableQuestionPlan(ComposeFile file, ComposeInputs input
             var finding = lost.Contains(name)
                 ? "had a value at the last deploy, and is not set here"
                 : "is not set, so the stack would get an empty secret";
-            var advice = $"Set it in .env, or store it: orch stack env set {stack.Name} {name}=VALUE. If it should be empty, write {name}=";
+            var source = inputs.ExpireAfter is null ? "Set it in .env" : "Pass it with --env-file at every deploy of the preview";
+            var advice = $"{source}, or store it: orch stack env set {stack.Name} {name}=VALUE. If it should be empty, write {name}=";
             var question = Question.About(QuestionCodes.VariableUnset, name, $"the variable {name} {finding}. {advice}");
             var isAnswered = recorded.Answers?.ContainsKey(question.Key) == true;
             yield return new(question with { IsRecorded = true }, isAnswered ? null : ListAffected(name));
@@ -88,8 +89,11 @@ internal sealed class VariableQuestionPlan(ComposeFile file, ComposeInputs input
     private IEnumerable<FileQuestion> ListMissingFiles() =>
         from path in file.Usage.OptionalFiles.Where(pair => !pair.Value).Select(pair => pair.Key).Intersect(recorded.Supplied ?? [])
         let readers = file.Services.Select(service => service.Name).Where(key => file.Usage.OptionalReaders.Contains((path, $"services.{key}")))
-        let text = $"the env file {path} existed at the last deploy, and is missing here, so services would lose its variables. "
-            + "Copy it here, or remove it from env_file"
+        let text = inputs.IsWithheld(Path.GetFullPath(Path.Combine(inputs.Folder, path)))
+            ? $"the last deploy had the env file {path}, which Git does not track, so services would lose its variables. "
+                + "Pass it with --env-file at every deploy of the preview"
+            : $"the env file {path} existed at the last deploy, and is missing here, so services would lose its variables. "
+                + "Copy it here, or remove it from env_file"
         select new FileQuestion(Question.About(QuestionCodes.FileMissing, path, text), [.. readers]);
 
     /// <summary>A service that runs with a secret's variable from its <c>env_file</c> may need it.</summary>

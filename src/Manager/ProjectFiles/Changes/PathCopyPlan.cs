@@ -1,3 +1,4 @@
+using Orchestrator.Manager.Previews.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
@@ -59,9 +60,15 @@ internal sealed class PathCopyPlan(ClusterState before, ClusterState after, stri
         return new($"services.{service.Spec.Name}", message) { Member = "TaskTemplate.ContainerSpec.Mounts" };
     }
 
-    private string Advise(List<ServiceTask> writers) => writers.TrueForAll(task => StackOf(task) == stack)
-        ? $"Stop the stack, and deploy again: orch stack stop {ShellQuoting.Quote(stack)}"
-        : "Stop these services, and deploy again. Those outside the stack keep the path, and will not see the volume's changes";
+    /// <summary>No preview is worth a stop of production.</summary>
+    private string Advise(List<ServiceTask> writers)
+    {
+        if (writers.TrueForAll(task => StackOf(task) == stack))
+            return $"Stop the stack, and deploy again: orch stack stop {ShellQuoting.Quote(stack)}";
+        return StackLifetime.IsPreview(after, stack)
+            ? "Deploy the preview from a checkout of its own, such as one that \"git worktree add\" makes"
+            : "Stop these services, and deploy again. Those outside the stack keep the path, and will not see the volume's changes";
+    }
 
     private string? StackOf(ServiceTask task) => before.Services[task.ServiceId].Spec.Labels.GetValueOrDefault(StackSpec.NamespaceLabel);
 }

@@ -135,6 +135,22 @@ public sealed class PreviewDeployTests : IAsyncLifetime
     }
 
     [Theory]
+    [InlineData("environment: {A: '${LOGIN}'}", "LOGIN")]
+    [InlineData("env_file: [{path: .env, required: false}]", "./.env")]
+    public async Task A_later_deploy_that_lacks_the_flag_is_told_to_give_it_again(string keys, string supplied)
+    {
+        await WriteDotEnvAsync(keys);
+        stored = new() { ExpireAfter = TimeSpan.FromHours(3), ExpiresAt = DateTimeOffset.UnixEpoch };
+        stored = stored with { Inputs = new() { Supplied = [supplied] } };
+        deployed = new() { Services = [new() { Name = "pr-17_db" }] };
+
+        var ran = await DeployAsync("pr-17");
+
+        Assert.Contains("--env-file at every deploy", ran.Error, StringComparison.Ordinal);
+        Assert.DoesNotMatch("Set it in .env|Copy it here", ran.Error);
+    }
+
+    [Theory]
     [InlineData("env_file: .env", "orch stack env set")]
     [InlineData("volumes: ['./.env:/app/.env:ro']", "cannot mount ./.env")]
     public async Task A_preview_that_needs_an_untracked_dot_env_is_refused(string keys, string reason)

@@ -56,6 +56,17 @@ public sealed class PathCopyTests
     }
 
     [Fact]
+    public async Task A_preview_is_sent_to_another_checkout_and_not_told_to_stop_production()
+    {
+        RunSync("node-1", readOnly: false);
+
+        var refused = await scene.DeployAsync(null, Stack(Database, "data") with { ExpireAfter = TimeSpan.FromDays(1) });
+
+        Assert.Contains("git worktree add", FileScene.MessageOf(refused), StringComparison.Ordinal);
+        Assert.DoesNotContain("Stop", FileScene.MessageOf(refused), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task The_copy_is_admitted_once_the_service_outside_the_stack_has_stopped()
     {
         await scene.RunAsync(Stack(Database, "/srv/db"));
