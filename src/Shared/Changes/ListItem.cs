@@ -1,5 +1,6 @@
 using System.Globalization;
 using Orchestrator.Shared.Compose;
+using Orchestrator.Shared.Networking;
 
 namespace Orchestrator.Shared.Changes;
 
@@ -16,7 +17,9 @@ internal sealed record ListItem(string Name, MappingNode Settings)
         {
             "volumes" => new(Text("target"), Text("type") is "volume" or "bind" ? map.Without("target", "type") : map.Without("target")),
             "secrets" or "configs" => new(Text("source"), map.Without("source")),
-            "ports" => new($"{Text("published")}:{Text("target")}".TrimStart(':'), map.Without("published", "target")),
+            "ports" => new(
+                NamePort(Text("host_ip"), $"{Text("published")}:{Text("target")}", Text("protocol")),
+                map.Without("host_ip", "published", "target", "protocol")),
             ComposeNames.Extension + ".routes" when Text("published") is [_, ..] port =>
                 new($"{Text("host")}:{port}", map.Without("host", "published")),
             ComposeNames.Extension + ".routes" => new(Text("host") + Text("path"), map.Without("host", "path")),
@@ -24,6 +27,13 @@ internal sealed record ListItem(string Name, MappingNode Settings)
         };
 
         string Text(string key) => (map.Find(key)?.Value as ScalarNode)?.Text ?? "";
+    }
+
+    /// <summary>The short syntax, which tells apart the ports that differ only in their address or protocol.</summary>
+    private static string NamePort(string address, string numbers, string protocol)
+    {
+        var name = address.Length == 0 ? numbers.TrimStart(':') : $"{NetworkFamilies.BeforePort(address)}:{numbers}";
+        return protocol is "" or "tcp" ? name : $"{name}/{protocol}";
     }
 
     private static ListItem FromText(string list, string text) => list == "volumes" && text.Split(':') is [var source, var target, .. var mode]
