@@ -34,6 +34,14 @@ public sealed class BrowserTests
     }
 
     [Fact]
+    public async Task People_see_who_may_connect_to_a_service_a_port_and_a_TCP_route()
+    {
+        await using var journey = await Journey.BeginAsync();
+        (await journey.Host.OrchAsync("swarm", "init")).Succeeded();
+        await TakeAsync(journey, "access_journey.js");
+    }
+
+    [Fact]
     public async Task People_log_in_and_repair_nodes_volumes_routes_and_updates()
     {
         Assert.SkipUnless(ClientPrograms.Has("restic"), "restic is not on this machine");

@@ -25,7 +25,7 @@ export function open(view) {
     followed(view, ['network', 'container'], async () => [page.networks, page.containers] = await Promise.all([
         get('/networks', { signal: view.signal }), get('/containers/json', { signal: view.signal })]));
     view.show(() => [
-        head({ title, about: 'Services and containers reach each other by name if they share a network.' }),
+        head({ title, about: 'Services and containers on one network reach each other by name, unless a service has "allow".' }),
         errorNote(view.problem),
         page.networks && all(page),
         card('Published ports', null, ports()),
@@ -81,7 +81,7 @@ function reach(view, page) {
                     : h('span.soft', networksOf(service).length > 0 ? 'no shared network' : 'not on any network'),
             },
         ], { key: ({ service }) => service.ID, label: `Connectivity from ${from.Spec.Name}`, empty: '' }),
-        h('div.body', h('p.soft', near ? 'Every port that the service listens on is reachable. You do not need to publish it.'
+        h('div.body', h('p.soft', near ? 'A reachable service answers on every port that it listens on, published or not.'
             : 'To connect two services, attach both to the same network. If the other one has "allow", name this one there too.'),
             near ? task && command(
                 `orch exec ${quote(task.ID.slice(0, 12))} nslookup ${quote(namesOn(near.service, near.shared[0].Id)[0])}`)

@@ -53,11 +53,12 @@ function certificate(rows) {
 }
 
 // Headers are shown without their values, which may be credentials.
-const options = ({ URL: url, Route: route, Backends: backends = [] }) =>
+const options = ({ URL: url, Route: route, Backends: backends = [], DeniedOn: deniedOn }) =>
     card(isTcp(route) ? `TCP port ${url.split(':').at(-1)}`
         : `Path ${route.Path ?? '/'}${route.Match === 'exact' ? ' (exact)' : ''}`, null, facts([
     ['Redirects to', route.Redirect], ['Port', !route.Redirect && (route.Port ?? 'Detected automatically')],
     ['Backends', backends.slice(0, 20).join(', ')], ['Allowed clients', route.Allow?.join(', ') ?? 'All'],
+    ['Closed by the firewall of', deniedOn?.join(', ')],
     ['Basic authentication', route.BasicAuth && (route.BasicAuth.Secret ? `Users from the secret ${route.BasicAuth.Secret}` : 'On')],
     ['Rate limit', route.RateLimit && `${route.RateLimit.Requests} requests per ${span(route.RateLimit.Period / 1e9)}`],
     ['Max body size', route.MaxBody && size(route.MaxBody)], ['Sticky cookie', route.StickyCookie],

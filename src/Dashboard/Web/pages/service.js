@@ -135,8 +135,10 @@ function overview(service, usage, traffic, networkName) {
 
 function whoMayConnect(service) {
     const others = allowOf(service)?.filter(name => name !== service.Spec.Name);
-    return !others ? 'Every task on its networks.'
-        : ['Only its own replicas and routes', others.map(name => [', ', h('code', { key: name }, name)]), '.'];
+    return !others ? 'Every task on its networks.' : [
+        'Of the tasks on its networks, only its own replicas',
+        others.map((name, index) => [index < others.length - 1 ? ', ' : ' and ', h('code', { key: name }, name)]), '.',
+    ];
 }
 
 function network(service, networkName) {
@@ -146,7 +148,7 @@ function network(service, networkName) {
         ]]),
         ...(service.Endpoint?.VirtualIPs ?? []).filter(address => networkName(address.NetworkID) !== 'ingress').map(address => [
             networkName(address.NetworkID),
-            ['Other services reach it as ', h('code', service.Spec.Name),
+            [allowOf(service) ? 'Allowed services reach it as ' : 'Other services reach it as ', h('code', service.Spec.Name),
                 address.Addr && [' or ', h('code', address.Addr.split('/')[0])], '.'],
         ]),
         ...networksOf(service).length > 0 ? [['Who may connect', whoMayConnect(service)]] : [],

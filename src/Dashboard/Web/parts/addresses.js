@@ -38,12 +38,16 @@ export function openOn(port) {
         : `the node with the address ${address}${port.PublishMode === 'host' ? ', if it runs a task' : ''}`;
 }
 
+const clientWords = new Map([['private', 'private addresses'], ['0.0.0.0/0', 'IPv4 clients'], ['::/0', 'IPv6 clients']]);
+
 /** The clients that may connect to a published port. */
 export const openTo = ({ Allow: allow }) =>
-    allow ? `only ${allow.map(entry => entry === 'private' ? 'private addresses' : entry).join(', ')}` : 'every client';
+    allow ? `only ${allow.map(entry => clientWords.get(entry) ?? entry).join(', ')}` : 'every client';
 
 /** A port that is open on every node is shown on the one that the dashboard is connected to. */
 export function portAddress(service, port) {
+    if (port.Allow?.join() === '::/0' && !boundAddress(port))
+        return h('span.address', `[::]:${port.PublishedPort}${port.Protocol === 'udp' ? '/udp' : ''}`);
     const node = port.PublishMode === 'host' ? live.tasksOf(service.ID).find(isRunning)?.NodeID : status.info.value?.Swarm?.NodeID;
     return hostPort(boundAddress(port) ?? live.nodes.get(node)?.Status.Addr, port.PublishedPort, port.TargetPort, port.Protocol);
 }
