@@ -22,6 +22,7 @@ internal static class ComposeDifferences
             yield return $"the names of containers, such as {first.Name}, no longer resolve: use the names of their services";
         var closed = running.Where(c => !networks.Any(network => network.EnableIpv6 && Joins(c, network)))
             .SelectMany(c => c.Inspect.NetworkSettings.Ports.Values)
+            .Where(bindings => bindings?.Any(binding => binding.HostIp is "" or "0.0.0.0") == true) // a port on [::] alone is relayed
             .SelectMany(bindings => bindings ?? []).Where(binding => binding.HostIp == "::").Select(binding => binding.HostPort)
             .OfType<string>().Distinct().ToList();
         if (closed.Count > 0)

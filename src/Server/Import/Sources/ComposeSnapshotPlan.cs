@@ -142,10 +142,13 @@ internal static class ComposeSnapshotPlan
                 Protocol = key.Split('/').ElementAtOrDefault(1) ?? "tcp",
                 PublishedPort = int.TryParse(binding.HostPort, CultureInfo.InvariantCulture, out var number) ? number : 0,
                 HostIp = binding.HostIp is "" or "0.0.0.0" or "::" ? null : binding.HostIp,
+                Allow = binding.HostIp == "::" ? [AllowedClients.AllIpv6] : [],
             });
         }
 
-        return [.. ports.Select(AllowedClients.WithDefault).OrderBy(p => p.PublishedPort).ThenBy(p => p.TargetPort)];
+        return [.. ports.Select(WithDefault).OrderBy(p => p.PublishedPort).ThenBy(p => p.TargetPort)];
+
+        static PortConfig WithDefault(PortConfig port) => port.Allow.Count > 0 ? port : AllowedClients.WithDefault(port);
     }
 
     /// <summary>From entries such as <c>db:service_healthy:false</c>, which Compose writes since its version 2.</summary>

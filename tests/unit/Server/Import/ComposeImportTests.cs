@@ -35,12 +35,12 @@ public sealed class ComposeImportTests
     };
 
     [Fact]
-    public void A_port_that_is_published_only_on_the_IPv6_wildcard_is_published_without_an_address()
+    public void A_port_that_is_published_only_on_the_IPv6_wildcard_admits_only_IPv6_clients()
     {
         var settings = ModelJson.Read<ContainerNetworkSettings>("""{"Ports": {"80/tcp": [{"HostIp": "::", "HostPort": "8080"}]}}"""u8.ToArray());
         var web = Web with { Inspect = Web.Inspect with { NetworkSettings = Web.Inspect.NetworkSettings with { Ports = settings.Ports } } };
         var port = Assert.Single(Assert.Single(Read(web).Services).Spec.EndpointSpec!.Ports);
-        Assert.Equal((8080, null), (port.PublishedPort, port.HostIp));
+        Assert.Equal((8080, null, "::/0"), (port.PublishedPort, port.HostIp, Assert.Single(port.Allow)));
     }
 
     [Fact]
