@@ -65,7 +65,7 @@ internal sealed class PreviewSettingsPlan(PreviewChanges changes)
     {
         if (PriorityNames.Parse(ComposeMerge.Text(settings, "priority")) != ServicePriority.High)
             return settings;
-        changes.Drop("a high priority");
+        changes.Drop("high priority");
         return settings.With("priority", new ScalarNode(settings.At, ServicePriority.Normal.ToWireName(), ScalarForm.Quoted));
     }
 

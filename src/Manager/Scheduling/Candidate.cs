@@ -1,3 +1,4 @@
+using Orchestrator.Manager.Preemption.Scheduling;
 using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;
@@ -25,8 +26,11 @@ internal sealed class Candidate(CandidateSet set, int number, Node node, NodeUsa
     internal bool IsImpaired { get; } =
         node.Status.Conditions.Count > 0 && node.Status.Conditions.Any(condition => ConditionTypes.ImpairsTasks(condition.Type));
 
-    internal long FreeNanoCpus => (Node.Description?.Resources.NanoCpus ?? 0) - reservedNanoCpus;
-    internal long FreeMemory => (Node.Description?.Resources.MemoryBytes ?? 0) - reservedMemory;
+    /// <summary>Null unless the node has preemptors that have not started.</summary>
+    internal SharedRoom? Shared { private get; init; }
+
+    internal long FreeNanoCpus => (Node.Description?.Resources.NanoCpus ?? 0) - reservedNanoCpus + (Shared?.NanoCpus ?? 0);
+    internal long FreeMemory => (Node.Description?.Resources.MemoryBytes ?? 0) - reservedMemory + (Shared?.MemoryBytes ?? 0);
 
     /// <summary>Tasks meant to run here. One that has to stop keeps its resources until it has ended, but is not counted.</summary>
     internal int Tasks { get; private set; } = usage.LiveTasks;
@@ -114,6 +118,7 @@ internal sealed class Candidate(CandidateSet set, int number, Node node, NodeUsa
         var reserved = task.Spec.Resources?.Reservations;
         reservedNanoCpus += sign * (reserved?.NanoCpus ?? 0);
         reservedMemory += sign * (reserved?.MemoryBytes ?? 0);
+        Shared?.Count(task, sign);
         if (!task.IsLive)
             return;
         set.Memory?.Add(this, sign * TaskMemory.Estimate(set.State, task));

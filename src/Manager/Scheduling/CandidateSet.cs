@@ -127,7 +127,10 @@ internal sealed class CandidateSet
     }
 
     private Candidate Create(int number, Node node, NodeTasks tasks) =>
-        new(this, number, node, countsStopping ? tasks.Usage : tasks.LiveUsage);
+        new(this, number, node, countsStopping ? tasks.Usage : tasks.LiveUsage)
+        {
+            Shared = tasks.Preemptors.Count > 0 ? new(this, tasks.Preemptors.Values) : null,
+        };
 
     /// <summary>The nodes and the index of their tasks have the same order, so one pass over both needs no search.</summary>
     private Candidate[] BuildAll()

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using Orchestrator.Manager.Preemption.Scheduling;
+using Orchestrator.Manager.Preemption.State;
 using Orchestrator.Manager.SharedFolders.State;
 using Orchestrator.Manager.State.Networking;
 using Orchestrator.Manager.State.Nodes;
@@ -46,7 +47,9 @@ internal sealed record Filter(
         new(IsAvailable, (_, n) => $"{Nodes(n)} not available for new tasks")
             { Cause = ProblemTypes.TaskNodesUnavailable },
         new(HasResources, (task, n) => $"insufficient resources on {Nodes(n)}{Wanted(task, n)}")
-            { Cause = ProblemTypes.TaskLacksResources, IsRoom = true },
+        {
+            Details = (_, n, set) => PreemptionRules.NameStuck(set.State, n), Cause = ProblemTypes.TaskLacksResources, IsRoom = true,
+        },
         new(HasGenericResources, (task, n) => $"insufficient resources on {Nodes(n)}: {WantedUnits(task, n)}")
             { Cause = ProblemTypes.TaskLacksResources, IsRoom = true },
         new(MeetsConstraints, (task, n) => $"scheduling constraints not satisfied on {Nodes(n)}: {Unmet(task, n)}")

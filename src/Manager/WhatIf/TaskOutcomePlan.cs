@@ -24,7 +24,9 @@ internal static class TaskOutcomePlan
         var preempted =
             from change in run.After.Tasks.ChangesSince(run.Before.Tasks)
             where change is { Before: null, After.PreemptedBy: not null }
-            select (change.After!.ServiceId, Slot: SlotId.For(change.After));
+            let slot = (change.After!.ServiceId, Slot: SlotId.For(change.After))
+            where !run.Before.Tasks.InSlot(slot.ServiceId, slot.Slot).Any(task => IsVictim(run.Before, task))
+            select slot;
         var slots = leaving.Union(scaled).Union(following).Union(preempted);
         return [.. slots.Select(slot => Judge(run, slot.ServiceId, slot.Slot)).OfType<SlotOutcome>()];
     }
@@ -55,6 +57,10 @@ internal static class TaskOutcomePlan
         SlotOutcome Outcome(WhatIfTaskOutcome outcome, string? reason, string? to = null) =>
             new(service, old, new(service.Spec.Name, slot.Number, outcome) { From = from, To = to, Reason = reason });
     }
+
+    /// <summary>A preemption that is under way is no consequence of the scenario.</summary>
+    private static bool IsVictim(ClusterState state, ServiceTask task) =>
+        task.OccupiesNode && state.Tasks.IndexFor(task.NodeId).Preemptors.Values.Any(other => other.Preempts!.Contains(task.Id));
 
     private static List<ServiceTask> LiveTasks(ClusterState state, ServiceId service, SlotId slot) =>
         [.. state.Tasks.InSlot(service, slot).Where(task => task.IsLive && !task.Status.State.IsTerminal())];

@@ -50,6 +50,12 @@ internal static class DrainNotices
             return $"{VolumeText.Subject(volume)} stays on {host}, because no service uses it.";
         if (volume.NodePath is not null)
             return $"WARNING: {volume.Title} cannot move, and keeps {VolumeText.Users(overview)} from leaving {host}. See: orch problems";
+        if (volume.Standbys.Count > 0 && volume.Standbys.All(volume.UnfitStandbys.Contains) && volume.Move is null)
+        {
+            return $"WARNING: no standby of volume {volume.Name} can run {VolumeText.Users(overview)}, which stops unless another node can. "
+                + "See: orch problems";
+        }
+
         var ofReplicas = volume.KeepsReplicasOnOneNode
             ? $" Its replicas all stop for the move. To run them on several nodes, {ReplicaSharing.Advice}."
             : "";

@@ -26,7 +26,7 @@ internal static class PreemptionKeyPlan
     {
         var task = (after ?? before)!;
         if (task.Preempts is not null)
-            keys.AddRange(PreemptionRules.ListAwaited(state, task).Select(KeyOf));
+            keys.AddRange(PreemptionRules.ListAwaited(state, task).Select(KeyOf).Append(Capacity));
         if (Standing(before) == Standing(after))
             return;
         var reserves = PreemptionRules.Reserves(task.Spec);

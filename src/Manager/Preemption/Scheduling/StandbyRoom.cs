@@ -26,9 +26,12 @@ internal static class StandbyRoom
 
     internal static bool IsExempt(ServiceTask task, CandidateSet set) => Concerns(task, set.State) && set.CountsOf(task.ServiceId).IsEmpty;
 
-    /// <summary>A global job's task, and one with data, could not take another node.</summary>
-    private static bool Concerns(ServiceTask task, ClusterState state) =>
-        task is { JobIteration: not null, Slot: > 0 } && state.Volumes.Count > 0 && !LocalVolumes.MayPin(task.Spec);
+    /// <summary>A global job's task, and one with data, could not take another node. The exemption needs a claim.</summary>
+    private static bool Concerns(ServiceTask task, ClusterState state)
+    {
+        var takesAnyNode = task is { JobIteration: not null, Slot: > 0 } && !LocalVolumes.MayPin(task.Spec);
+        return takesAnyNode && state.Volumes.Count > 0 && Claim.For(state, task) is not null;
+    }
 
     /// <summary>The reservations of the tasks that the loss of any one other node would bring to this one.</summary>
     private static (long NanoCpus, long MemoryBytes) Measure(ClusterState state, ServiceTask job, NodeId node)

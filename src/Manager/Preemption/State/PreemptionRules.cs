@@ -9,8 +9,8 @@ using Orchestrator.Shared.Scheduling;
 namespace Orchestrator.Manager.Preemption.State;
 
 /// <summary>
-/// The predicates of preemption that the scheduler, the slots and the volumes share. A preemptor is placed beside its victims, so the node
-/// looks overbooked and nothing else takes the room. The victims stop when it is prepared, and it starts when they have ended.
+/// The predicates of preemption that the scheduler, the slots and the volumes share. A preemptor is placed beside its victims, so nothing
+/// else takes the room. The victims stop when it is prepared, and it starts when they have ended.
 /// </summary>
 internal static class PreemptionRules
 {
@@ -63,6 +63,14 @@ internal static class PreemptionRules
             return null;
         return state.Tasks.IndexFor(victim.NodeId).Preemptors.Values
             .FirstOrDefault(task => task.Status.Cause == nameof(ProblemTypes.TaskPreempts) && task.Preempts!.Contains(victim.Id));
+    }
+
+    /// <summary>The words for the preemptors that hold room on these nodes, and wait for something else than their victims.</summary>
+    internal static string NameStuck(ClusterState state, IEnumerable<Node> nodes)
+    {
+        var stuck = nodes.SelectMany(node => state.Tasks.IndexFor(node.Id).Preemptors.Values)
+            .Where(task => task.Status is { Err: not null, Cause: not nameof(ProblemTypes.TaskPreempts) }).ToList();
+        return stuck.Count == 0 ? "" : $", such as {Name(stuck)}, which cannot start yet";
     }
 
     internal static string Name(ServiceTask task) =>

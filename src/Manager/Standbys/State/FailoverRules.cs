@@ -69,6 +69,12 @@ internal static class FailoverRules
         return standby is not null && FindUncopied(unit) is null && unit.Exists(other => other.UnfitStandbys.Contains(standby.Id));
     }
 
+    /// <summary>Null unless a standby with a copy cannot run the volume's tasks.</summary>
+    internal static string? FindUnfit(ClusterState state, OwnedVolume volume) =>
+        volume.UnfitStandbys.Count > 0 && IsBlockedByFit(state, volume)
+            ? FindBlocker(state, Unit(new(state, volume), volume), Candidates(state, volume).First(), now: default)
+            : null;
+
     private static string ExplainUnfit(ClusterState state, List<OwnedVolume> unit, Node standby)
     {
         if (!NodeFit.TakesVolumes(standby))
@@ -96,10 +102,11 @@ internal static class FailoverRules
         var ranks = new VictimRanks(state, [unit[0].Primary]);
         var claims = wanted.Select(task => Claim.For(state, task)).OfType<Claim>().ToList();
         var holders = present.FindAll(task => PreemptionRules.Reserves(task.Spec) && claims.All(claim => ranks.Find(claim, task) is null));
-        return holders.Count == 0
+        var cheapest = holders.MinBy(task => (TaskVolumes.WritesStorage(task.Spec), task.JobIteration is null));
+        return cheapest is null
             ? "it lacks the resources that they reserve"
             : $"it has no room for them beside {PreemptionRules.Name(holders)}. "
-                + $"Give those a lower priority, as with \"orch service update --priority low {holders[0].ServiceName}\", or add a node";
+                + $"Give those a lower priority, as with \"orch service update --priority low {cheapest.ServiceName}\", or add a node";
     }
 
     /// <summary>An update does not move a service that has volumes, or that others run with.</summary>

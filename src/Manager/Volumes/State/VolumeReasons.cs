@@ -135,6 +135,7 @@ internal static class VolumeReasons
         }
 
         return $"{volume.Title} is on node {node}, and moves only to an active node that can take all its tasks"
+            + (FailoverRules.FindUnfit(state, volume) is { } unfit ? $"; {unfit}" : "")
             + (volume.KeepsReplicasOnOneNode ? $". To run them on several nodes, {ReplicaSharing.Advice}" : "");
     }
 

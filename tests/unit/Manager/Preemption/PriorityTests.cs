@@ -76,6 +76,16 @@ public sealed class PriorityTests
         Assert.Empty(room.Preempted);
     }
 
+    [Fact]
+    public void A_preemptor_that_cannot_start_holds_only_its_own_room_and_is_named()
+    {
+        room.Deploy(Service("batch", 2, units: 2, Low), Service("db", 0, units: 0));
+        room.Deploy(Service("stuck", 1, units: 6) with { Orch = new() { Priority = High, DependsOn = [new() { Service = "db" }] } });
+        room.Deploy(Service("small", 2, units: 2));
+        Assert.Equal((0, 2, 1), (room.Serving("stuck"), room.Serving("batch"), room.Serving("small")));
+        Assert.Contains("stuck.1", room.Live("small").Last().Status.Err, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(1, "a.1")]
     [InlineData(2, "c.1")]

@@ -3,6 +3,7 @@ using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Tests.Unit.Manager.Rebalancing;
 using static Orchestrator.Tests.Unit.Manager.Preemption.RoomScene;
 
 namespace Orchestrator.Tests.Unit.Manager.Preemption;
@@ -14,7 +15,7 @@ public sealed class StandbyRoomTests
 
     public StandbyRoomTests() => room.Deploy(WithData(Service("db", 1, units: 4), copies: 1));
 
-    private OwnedVolume Volume => room.Scene.State.Volumes.Values.Single();
+    private OwnedVolume Volume => room.Scene.State.Volumes["db-1"];
 
     private IEnumerable<ClusterProblem> Problems => VolumeProblems.List(room.Scene.State, Volume, room.Scene.Now);
 
@@ -73,6 +74,15 @@ public sealed class StandbyRoomTests
 
         room.Update("batch", spec => spec with { Orch = new() { Priority = ServicePriority.Low } });
         Assert.Equal(1, room.Serving("db"));
+    }
+
+    [Fact]
+    public void A_drain_without_room_names_the_tasks_in_the_way_and_advises_the_one_without_data()
+    {
+        room.Deploy(WithData(Service("files", 1, units: 5)));
+        room.Deploy(PlacementScene.Placed(Job("zip", 1, units: 2), new() { Constraints = ["node.hostname==host-2"] }));
+        room.Drain(Volume.Primary);
+        Assert.Matches("files.1, zip.1.*--priority low zip", room.Live("db").Last().Status.Err);
     }
 
     [Fact]
