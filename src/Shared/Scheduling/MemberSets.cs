@@ -20,5 +20,9 @@ public static class MemberSets
     public static bool AreNamedBySlot(ServiceSpec spec) => spec.TaskTemplate.ContainerSpec is { } container
         && (HasSlot(container.Hostname) || container.Mounts.Any(static m => HasSlot(m.Source) && !PathMounts.IsAnonymous(m)));
 
+    /// <summary>The number of members that a clustered program needs; null if the service is none, or has too few for a majority.</summary>
+    public static int? FindMajority(ServiceSpec spec, int members) =>
+        members >= 3 && !spec.Mode.IsJob && (AreNamedBySlot(spec) || KeptAddresses.AreStable(spec)) ? (members / 2) + 1 : null;
+
     private static bool HasSlot(string? template) => template?.Contains(".Task.Slot", StringComparison.Ordinal) == true;
 }

@@ -82,6 +82,7 @@ internal static class HelpExamples
         new("orch node add --manager root@192.0.2.5", "add a manager"),
         new("orch node replace host1 root@192.0.2.4", "replace a node with a new server"),
         new("orch node upgrade --all --release ./release", "upgrade all nodes, one at a time"),
+        new("orch node reboot --all", "reboot all nodes, one at a time"),
         new("orch node update --availability drain host2", "move its tasks to other nodes"),
         new("orch node update --label-add disk=ssd host2", "add a label for placement constraints"),
     ];

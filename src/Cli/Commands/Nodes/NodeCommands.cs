@@ -3,6 +3,7 @@ using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Inspection;
 using Orchestrator.Cli.Commands.Moves;
 using Orchestrator.Cli.Commands.Nodes.Hosts;
+using Orchestrator.Cli.Commands.Nodes.Reboot;
 using Orchestrator.Cli.Commands.Nodes.Upgrade;
 using Orchestrator.Cli.Commands.Services;
 using Orchestrator.Cli.Commands.Tasks;
@@ -17,9 +18,10 @@ namespace Orchestrator.Cli.Commands.Nodes;
 internal static class NodeCommands
 {
     internal static Command Create(Shell shell) => Flags.Group(
-        "node", "Add, drain, upgrade and replace the cluster's nodes", List(shell), InspectCommand.For(shell, "node", "nodes"), Tasks(shell),
-        NodeAddCommand.Create(shell), Update(shell), NodeUpgradeCommand.Create(shell), Setup.NodeReplaceCommand.Create(shell),
-        Remove(shell), ChangeRole(shell, "promote", NodeRole.Manager), ChangeRole(shell, "demote", NodeRole.Worker));
+        "node", "Add, drain, upgrade and replace the cluster's nodes", List(shell), InspectCommand.For(shell, "node", "nodes"),
+        Tasks(shell), NodeAddCommand.Create(shell), Update(shell), NodeUpgradeCommand.Create(shell), NodeRebootCommand.Create(shell),
+        Setup.NodeReplaceCommand.Create(shell), Remove(shell), ChangeRole(shell, "promote", NodeRole.Manager),
+        ChangeRole(shell, "demote", NodeRole.Worker));
 
     private const string TwoManagersWarning = "WARNING: two managers tolerate no failure: while either one is off, the cluster accepts "
         + "no changes, and volumes with a standby copy there freeze unless they have \"failover: manual\". Add a third manager, or be "

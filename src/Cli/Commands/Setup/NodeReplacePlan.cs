@@ -1,4 +1,4 @@
-using Orchestrator.Cli.Commands.Nodes.Upgrade;
+using Orchestrator.Cli.Commands.Nodes.Restarts;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Shared.Volumes;

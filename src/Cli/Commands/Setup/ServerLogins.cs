@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Nodes.Hosts;
-using Orchestrator.Cli.Commands.Nodes.Upgrade;
+using Orchestrator.Cli.Commands.Nodes.Restarts;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 

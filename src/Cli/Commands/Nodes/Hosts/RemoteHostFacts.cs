@@ -45,6 +45,12 @@ internal sealed record RemoteHostFacts
     /// <summary>Its daemon runs.</summary>
     internal bool Active { get; init; }
 
+    /// <summary>Its daemon runs, but would not start after a reboot.</summary>
+    internal bool IsDisabled { get; init; }
+
+    /// <summary>The host name and the kernel's boot id, separated by a space. Hosts in containers share the id.</summary>
+    internal string? Identity { get; init; }
+
     /// <summary>Ports that another program uses and that a node needs, such as <c>2377/tcp</c>.</summary>
     internal ImmutableArray<string> Busy { get; init; } = [];
 
@@ -76,6 +82,8 @@ internal sealed record RemoteHostFacts
             IsInstalling = lines.Contains("installing"),
             IsRestartPending = lines.Contains("replaced"),
             Active = lines.Contains("active"),
+            IsDisabled = lines.Contains("disabled"),
+            Identity = lines["identity"].FirstOrDefault(),
             Busy = [.. lines["busy"]],
             Lacking = [.. lines["lacks"]],
         };

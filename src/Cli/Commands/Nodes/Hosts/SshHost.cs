@@ -34,6 +34,9 @@ internal sealed class SshHost : IDisposable
 
     internal SshAddress Address { get; }
 
+    /// <summary>Failed logins are expected, so ssh does not print them.</summary>
+    internal bool IsQuiet { get; set; }
+
     internal TimeProvider Time => shell.Time;
 
     /// <summary>A client of the server's daemon, whose calls are commands in this login. It serves no stream that lasts.</summary>
@@ -99,7 +102,8 @@ internal sealed class SshHost : IDisposable
     private async Task<SshProcess> LogInAsync(CancellationToken stop)
     {
         LogOut();
-        login = await shell.Ssh.LogInAsync(Address, RemoteCommands.RootShell(marker), greeting: [], marker, stop);
+        var address = IsQuiet ? Address with { Options = [.. Address.Options, "LogLevel=QUIET"] } : Address;
+        login = await shell.Ssh.LogInAsync(address, RemoteCommands.RootShell(marker), greeting: [], marker, stop);
         await login.ReadLineAsync(stop);
         return login;
     }

@@ -5,6 +5,7 @@ say() { printf '%s=%s\n' "$1" "$2"; }
 for program in tar gzip flock setsid sha256sum; do command -v $program >/dev/null || say lacks $program; done
 say kernel "$(uname -r)"
 say machine "$(uname -m)"
+say identity "$(uname -n) $(cat /proc/sys/kernel/random/boot_id)"
 if [ -d /run/systemd/system ]; then say systemd yes; fi
 folder=/var/lib/orch
 [ -d "$folder" ] || folder=/var/lib
@@ -34,6 +35,7 @@ elif command -v dnf >/dev/null && rpm -q --whatprovides /bin/sh >/dev/null 2>&1;
 fi
 if systemctl is-active --quiet orch.service 2>/dev/null; then
     say active yes
+    if [ "$(systemctl is-enabled orch.service 2>/dev/null)" = disabled ]; then say disabled yes; fi
     # The program that runs, which a failed upgrade may have left behind the installed one.
     running=/proc/$(systemctl show -P MainPID orch.service)/exe
     say digest "$(sha256sum "$running" 2>/dev/null | cut -c 1-64)"

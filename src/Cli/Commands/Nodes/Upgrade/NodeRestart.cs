@@ -1,5 +1,5 @@
-using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Nodes.Hosts;
+using Orchestrator.Cli.Commands.Nodes.Restarts;
 using Orchestrator.Cli.Commands.Releases;
 using Orchestrator.Cli.Output;
 
@@ -10,9 +10,6 @@ namespace Orchestrator.Cli.Commands.Nodes.Upgrade;
 internal sealed class NodeRestart(Invocation call, ClusterConnections cluster, UpgradeStep step, string unlockKey)
 {
     internal static readonly TimeSpan Timeout = TimeSpan.FromMinutes(3);
-
-    /// <summary>Covers the first heartbeats, which renew leases and report conditions, and a crash just after the start.</summary>
-    private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(3);
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
 
@@ -41,7 +38,7 @@ internal sealed class NodeRestart(Invocation call, ClusterConnections cluster, U
         {
             if (await FindMissingAsync(before, release, stop) is not { } missing)
             {
-                if (time.GetElapsedTime(backSince) >= SettleTime)
+                if (time.GetElapsedTime(backSince) >= NodeReturnPlan.SettleTime)
                     return;
             }
             else
@@ -83,24 +80,11 @@ internal sealed class NodeRestart(Invocation call, ClusterConnections cluster, U
         }
     }
 
-    /// <summary>Unlocks the manager if it is locked. Returns why the daemon cannot be used; null if it can.</summary>
+    /// <inheritdoc cref="NodeConnection.ProbeAsync"/>
     private async Task<string?> ProbeAsync(CancellationToken stop)
     {
-        try
-        {
-            await node.ReadStateAsync(stop);
-            if (node.IsLocked)
-                await node.UnlockAsync(unlockKey, stop);
-        }
-        catch (EngineUnreachableException)
-        {
-            return "its daemon does not respond";
-        }
-        catch (EngineException refused)
-        {
-            return refused.Message;
-        }
-
+        if (await node.ProbeAsync(unlockKey, stop) is { } unusable)
+            return unusable;
         var silence = time.GetElapsedTime(lastResponse);
         (lastResponse, MaxSilence) = (time.GetTimestamp(), silence > MaxSilence ? silence : MaxSilence);
         return null;
@@ -148,7 +132,7 @@ internal sealed class NodeRestart(Invocation call, ClusterConnections cluster, U
             return "its daemon does not run the new program";
 
         // The host may still be unpacking the end of the upload, and takes its lock only then.
-        return time.GetElapsedTime(installEnded) < SettleTime ? "the installation has failed" : throw new CommandException(
+        return time.GetElapsedTime(installEnded) < NodeReturnPlan.SettleTime ? "the installation has failed" : throw new CommandException(
             $"{installFailure}\n{step.Target.Name} is not upgraded, and the upgrade stops here. Fix the cause, and run the command again.");
     }
 

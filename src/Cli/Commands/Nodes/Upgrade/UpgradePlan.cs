@@ -1,10 +1,9 @@
 using System.Collections.Immutable;
+using Orchestrator.Cli.Commands.Nodes.Restarts;
 using Orchestrator.Cli.Commands.Releases;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.Model.Compatibility;
-using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Commands.Nodes.Upgrade;
 
@@ -21,7 +20,7 @@ internal sealed record UpgradePlan(IReadOnlyList<string> Problems, IReadOnlyList
 
     /// <param name="version">The version of the release; null if it is not known.</param>
     internal static UpgradePlan Create(
-        UpgradeState cluster, IReadOnlyList<SurveyedNode> chosen, ImmutableArray<ReleaseFile> files, string? version)
+        RestartState cluster, IReadOnlyList<SurveyedNode> chosen, ImmutableArray<ReleaseFile> files, string? version)
     {
         var (problems, steps, current) = (new List<string>(), new List<UpgradeStep>(), new List<SurveyedNode>());
         foreach (var target in chosen)
@@ -39,14 +38,12 @@ internal sealed record UpgradePlan(IReadOnlyList<string> Problems, IReadOnlyList
         }
 
         if (current.Count < chosen.Count)
-            problems.AddRange(ListChanges(cluster).Select(change => $"{change}: wait for it to finish"));
-        if (steps.Exists(step => step.Target.Node.ManagerStatus is not null) && CheckQuorum(cluster, chosen) is { } quorum)
+            problems.AddRange(RestartRules.CheckChanges(cluster));
+        if (steps.Exists(step => step.Target.Node.ManagerStatus is not null) && RestartRules.CheckQuorum(cluster, chosen) is { } quorum)
             problems.Add(quorum);
 
-        // Nodes of different releases work together in any order. A worker that does not come back costs the least, and no manager can go
-        // back once the last one is upgraded. The leader comes last, so that the leadership changes only once.
-        var ordered = steps.OrderBy(step => step.Target.Node.ManagerStatus switch { null => 0, { Leader: false } => 1, _ => 2 })
-            .ThenBy(step => step.Target.Name, StringComparer.Ordinal);
+        // Nodes of different releases work together in any order. No manager can go back once the last one is upgraded.
+        var ordered = steps.OrderBy(step => step.Target, RestartRules.Order);
         return new(problems, [.. ordered], current);
     }
 
@@ -67,36 +64,24 @@ internal sealed record UpgradePlan(IReadOnlyList<string> Problems, IReadOnlyList
         ];
     }
 
-    /// <summary>Whether the managers keep their majority while one of them restarts, if all others are reachable.</summary>
-    internal static bool KeepsQuorum(UpgradeState cluster) => cluster.Managers.Count > 2;
-
     private static bool IsOutdated(Node node) => OldestRelease.IsAfter(node.Description?.Engine.EngineVersion);
 
     private static IEnumerable<string> CheckNode(SurveyedNode target)
     {
-        if (target.Facts is { IsInstalling: true })
-            yield return "an installation of orch is still running there: wait for it to finish";
-        if (IsOutdated(target.Node))
-        {
-            // The managers refuse it, so it is not ready before its upgrade.
-            if (target.Node.ManagerStatus is not null)
-                yield return "its manager is too old for this cluster: install the release there by hand, and restart its daemon";
-            yield break;
-        }
+        if (!IsOutdated(target.Node))
+            return RestartRules.CheckInstallation(target).Concat(RestartRules.CheckPresence(target));
 
-        if (target.IsLocked)
-            yield break; // the upgrade unlocks it first
-        if (target.Node.Status is { State: not NodeState.Ready } or { ShutdownAt: not null })
-            yield return "it is not ready: bring it back or remove it, or specify only the other nodes";
-        else if (target.Node.ManagerStatus is { Reachability: not Reachability.Reachable })
-            yield return "its manager is not reachable: bring it back or demote it";
+        // The managers refuse it, so it is not ready before its upgrade.
+        return RestartRules.CheckInstallation(target).Concat(target.Node.ManagerStatus is null
+            ? []
+            : ["its manager is too old for this cluster: install the release there by hand, and restart its daemon"]);
     }
 
     private static IEnumerable<string> CheckHost(SurveyedNode target, PackagePlan? package, string? version)
     {
         if (target.Facts is not { } host)
         {
-            yield return $"no ssh login reaches it ({target.Failure}): specify one with --ssh {ShellQuoting.Quote(target.Name)}=USER@HOST";
+            yield return RestartRules.ExplainNoLogin(target);
             yield break;
         }
 
@@ -110,28 +95,5 @@ internal sealed record UpgradePlan(IReadOnlyList<string> Problems, IReadOnlyList
             yield return $"only {Humanized.BinarySize(host.FreeBytes)} are free, and {Humanized.BinarySize(MinFreeBytes)} are needed";
         if (Version.TryParse(version, out var next) && ClusterCapability.GetRelease(target.Node) is var running && running > next)
             yield return $"it runs orch {running}, and cannot be downgraded to {next}";
-    }
-
-    /// <summary>A restart would interrupt these, and the long heartbeat period would hide a failure from them.</summary>
-    /// <remarks>A node's shutdown is checked with that node, and another upgrade by the lease.</remarks>
-    private static IEnumerable<string> ListChanges(UpgradeState cluster) =>
-        from operation in cluster.Operations
-        where operation is { IsStalled: false, Kind: not (OperationKind.Shutdown or OperationKind.Upgrade) }
-        select operation.Kind switch
-        {
-            OperationKind.Deploy => $"a deploy of the stack {operation.Subject} is in progress",
-            OperationKind.Update => $"an update of the service {operation.Subject} is in progress",
-            _ => $"a {operation.Kind.ToString().ToLowerInvariant()} of the volume {operation.Subject} is in progress",
-        };
-
-    /// <summary>With one or two managers every restart interrupts the quorum. The plan says so, and all of them must be there.</summary>
-    private static string? CheckQuorum(UpgradeState cluster, IReadOnlyList<SurveyedNode> chosen)
-    {
-        var managers = cluster.Managers;
-        var away = managers.Where(manager => manager.ManagerStatus!.Reachability != Reachability.Reachable
-            && !chosen.Any(target => target.IsLocked && target.Node.Id == manager.Id)).Select(SurveyedNode.NameOf).ToList();
-        return away.Count == 0 || managers.Count - away.Count - 1 > managers.Count / 2
-            ? null
-            : $"the managers would lose their majority while one restarts: bring back, unlock or demote {string.Join(", ", away)}";
     }
 }

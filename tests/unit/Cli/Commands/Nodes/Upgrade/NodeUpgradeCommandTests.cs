@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model.Compatibility;
+using Orchestrator.Tests.Unit.Cli.Commands.Nodes.Restarts;
 
 namespace Orchestrator.Tests.Unit.Cli.Commands.Nodes.Upgrade;
 
@@ -158,8 +159,8 @@ public sealed class NodeUpgradeCommandTests
 
         var result = await servers.UpgradeAsync("--all --yes");
 
-        Assert.Equal(
-            (1, "another 'orch node upgrade' is in progress in this cluster: wait for it to finish\n"), (result.Code, result.Error));
+        Assert.Equal(1, result.Code);
+        Assert.StartsWith("another 'orch node upgrade' ", result.Error, StringComparison.Ordinal);
         Assert.Empty(servers.Acts);
         Assert.Equal(0UL, servers.Swarm.Version.Index);
     }

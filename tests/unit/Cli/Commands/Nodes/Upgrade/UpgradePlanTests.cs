@@ -1,4 +1,5 @@
 using Orchestrator.Cli.Commands.Nodes.Hosts;
+using Orchestrator.Cli.Commands.Nodes.Restarts;
 using Orchestrator.Cli.Commands.Nodes.Upgrade;
 using Orchestrator.Cli.Commands.Releases;
 using Orchestrator.Shared.Model;
@@ -99,14 +100,14 @@ public sealed class UpgradePlanTests
 
     private static string Describe(UpgradeStep step) => step.Target.Name;
 
-    private static UpgradePlan Plan(UpgradeState cluster, Func<string, RemoteHostFacts?>? facts = null) =>
+    private static UpgradePlan Plan(RestartState cluster, Func<string, RemoteHostFacts?>? facts = null) =>
         Plan(cluster, [.. cluster.Nodes.Select(
             node => new SurveyedNode(node, facts is null ? Old : facts(node.Id.Value)) { Failure = "refused" })]);
 
-    private static UpgradePlan Plan(UpgradeState cluster, SurveyedNode[] chosen) =>
+    private static UpgradePlan Plan(RestartState cluster, SurveyedNode[] chosen) =>
         UpgradePlan.Create(cluster, chosen, [new("orch_0.16.0_amd64.deb", PackageFormat.Deb, "x86_64", "sum", "new")], "0.16.0");
 
-    private static UpgradeState Cluster(params Node[] nodes) => new(new() { Id = "swarm" }, nodes);
+    private static RestartState Cluster(params Node[] nodes) => new(new() { Id = "swarm" }, nodes);
 
     private static Node Worker(string name, string version = "0.15.0") => new()
     {

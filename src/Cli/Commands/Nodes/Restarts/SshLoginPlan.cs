@@ -2,7 +2,7 @@ using System.Net;
 using Orchestrator.Cli.Client;
 using Orchestrator.Shared.Model.Formats;
 
-namespace Orchestrator.Cli.Commands.Nodes.Upgrade;
+namespace Orchestrator.Cli.Commands.Nodes.Restarts;
 
 /// <summary>A way to log in to a node's host.</summary>
 /// <param name="Name"><c>[USER@]HOST[:PORT]</c></param>

@@ -4,7 +4,7 @@ using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 
-namespace Orchestrator.Cli.Commands.Nodes.Upgrade;
+namespace Orchestrator.Cli.Commands.Nodes.Restarts;
 
 /// <summary>The shell and the daemon of a host that has proved to be a certain node.</summary>
 internal sealed class NodeConnection : IDisposable
@@ -90,6 +90,27 @@ internal sealed class NodeConnection : IDisposable
         await client.SendAsync(HttpMethod.Post, "/swarm/unlock", new SwarmUnlockRequest { UnlockKey = key }, token);
         return await ReadStateAsync(token);
     }, stop);
+
+    /// <summary>Unlocks the manager if it is locked. Returns why the daemon cannot be used; null if it can.</summary>
+    internal async Task<string?> ProbeAsync(string unlockKey, CancellationToken stop)
+    {
+        try
+        {
+            await ReadStateAsync(stop);
+            if (IsLocked)
+                await UnlockAsync(unlockKey, stop);
+        }
+        catch (EngineUnreachableException)
+        {
+            return "its daemon does not respond";
+        }
+        catch (EngineException refused)
+        {
+            return refused.Message;
+        }
+
+        return null;
+    }
 
     public void Dispose()
     {

@@ -1,7 +1,7 @@
 using Orchestrator.Cli.Client;
-using Orchestrator.Cli.Commands.Nodes.Upgrade;
+using Orchestrator.Cli.Commands.Nodes.Restarts;
 
-namespace Orchestrator.Tests.Unit.Cli.Commands.Nodes.Upgrade;
+namespace Orchestrator.Tests.Unit.Cli.Commands.Nodes.Restarts;
 
 public sealed class SshLoginPlanTests
 {

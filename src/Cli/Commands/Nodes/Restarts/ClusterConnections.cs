@@ -1,14 +1,15 @@
 using System.Net;
 using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Commands.Nodes.Hosts;
 using Orchestrator.Cli.Commands.Swarms;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 
-namespace Orchestrator.Cli.Commands.Nodes.Upgrade;
+namespace Orchestrator.Cli.Commands.Nodes.Restarts;
 
 /// <summary>
-/// The connections of an upgrade to its nodes. A call to the cluster goes to any manager that can serve it, because the client's own
-/// manager restarts too, and may be locked.
+/// The connections of an upgrade or a reboot to its nodes. A call to the cluster goes to any manager that can serve it, because the
+/// client's own manager restarts too, and may be locked.
 /// </summary>
 /// <param name="own">The state of the node at the client's own address.</param>
 /// <param name="options">The user's options of ssh.</param>
@@ -74,7 +75,7 @@ internal sealed class ClusterConnections(Invocation call, SwarmInfo own, IReadOn
         failure is EngineUnreachableException or EngineException { Status: Unavailable };
 
     /// <summary>
-    /// Reads the swarm, also after an interrupted upgrade has left a manager locked. If the other managers have no majority, nobody but the
+    /// Reads the swarm, also after an interrupted command has left a manager locked. If the other managers have no majority, nobody but the
     /// user has the key.
     /// </summary>
     /// <param name="unlocks">Whether the user may be asked for the key.</param>
@@ -88,11 +89,38 @@ internal sealed class ClusterConnections(Invocation call, SwarmInfo own, IReadOn
             if (await TryReadSwarmAsync(stop) is { } throughOthers)
                 return throughOthers;
             if (unlocks && nodes.Values.Where(node => node.IsLocked).ToList() is { Count: > 0 } locked)
-                await UnlockAsync(locked, stop);
+                await UnlockWithInputAsync(locked, stop);
         }
 
         return await GetAsync<Swarm>("/swarm", stop);
     }
+
+    /// <summary>Reads the cluster and one node's host as they are now.</summary>
+    internal async Task<(RestartState State, SurveyedNode Target)> SurveyAgainAsync(SurveyedNode target, CancellationToken stop)
+    {
+        var facts = await this[target.Node.Id].InspectAsync(stop);
+        var state = await CallAsync(RestartState.ReadAsync, stop);
+        var node = state.Nodes.FirstOrDefault(node => node.Id == target.Node.Id)
+            ?? throw new CommandException($"{target.Name} has been removed from the cluster: repeat the command");
+        return (state, new(node, facts) { Login = target.Login });
+    }
+
+    /// <summary>Read it before each use, because the key may be rotated. Empty for a worker, and without autolock.</summary>
+    internal async Task<string> ReadUnlockKeyAsync(SurveyedNode target, CancellationToken stop) =>
+        target.Node.ManagerStatus is null ? "" : (await GetAsync<UnlockKeyReply>("/swarm/unlockkey", stop)).UnlockKey;
+
+    /// <summary>Unlocks those of the nodes that are locked, with the key that the other managers have.</summary>
+    internal async Task UnlockAsync(IEnumerable<SurveyedNode> targets, CancellationToken stop)
+    {
+        foreach (var locked in targets.Where(target => target.IsLocked))
+        {
+            await this[locked.Node.Id].UnlockAsync(await ReadUnlockKeyAsync(locked, stop), stop);
+            await NodeAddCommand.PrintAsync(call.Shell, $"{locked.Name}: is unlocked");
+        }
+    }
+
+    /// <summary>Asks the node's manager last from now on. A call to a host that is off lasts until its timeout.</summary>
+    internal void Avoid(NodeId node) => managers = [.. managers.OrderBy(client => client == this[node].Client)];
 
     public void Dispose()
     {
@@ -129,7 +157,7 @@ internal sealed class ClusterConnections(Invocation call, SwarmInfo own, IReadOn
         }
     }
 
-    private async Task UnlockAsync(List<NodeConnection> locked, CancellationToken stop)
+    private async Task UnlockWithInputAsync(List<NodeConnection> locked, CancellationToken stop)
     {
         var names = string.Join(", ", locked.Select(node => node.Login.Name));
         await call.WarnAsync([$"Locked: {names}. No other manager can provide the unlock key, so it is read from standard input."]);

@@ -1,8 +1,8 @@
-using Orchestrator.Cli.Commands.Nodes.Upgrade;
+using Orchestrator.Cli.Commands.Nodes.Restarts;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
 
-namespace Orchestrator.Tests.Unit.Cli.Commands.Nodes.Upgrade;
+namespace Orchestrator.Tests.Unit.Cli.Commands.Nodes.Restarts;
 
 public sealed class NodeReturnPlanTests
 {

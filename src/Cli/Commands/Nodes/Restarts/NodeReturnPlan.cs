@@ -4,7 +4,7 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Problems;
 
-namespace Orchestrator.Cli.Commands.Nodes.Upgrade;
+namespace Orchestrator.Cli.Commands.Nodes.Restarts;
 
 /// <summary>A node's work, as the node and the managers report it.</summary>
 /// <param name="Own">The node's report.</param>
@@ -50,6 +50,9 @@ internal sealed record NodeObservation(SwarmInfo Own, Node Node, IReadOnlyList<S
 /// <summary>Decides whether a node does again what it did before its restart.</summary>
 internal static class NodeReturnPlan
 {
+    /// <summary>Covers the first heartbeats, which renew leases and report conditions, and a crash just after the start.</summary>
+    internal static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(3);
+
     /// <summary>Returns the first thing that the node lacks; null if it is back.</summary>
     /// <param name="version">The version of the program that the node runs now.</param>
     internal static string? FindMissing(NodeObservation before, NodeObservation now, string? version)

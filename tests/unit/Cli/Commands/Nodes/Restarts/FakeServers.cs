@@ -5,7 +5,7 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Json;
 
-namespace Orchestrator.Tests.Unit.Cli.Commands.Nodes.Upgrade;
+namespace Orchestrator.Tests.Unit.Cli.Commands.Nodes.Restarts;
 
 /// <summary>A node of <see cref="FakeServers"/>.</summary>
 internal sealed class FakeServer(int number, bool isManager)
@@ -16,6 +16,12 @@ internal sealed class FakeServer(int number, bool isManager)
     internal string Version { get; set; } = "0.15.0";
     internal bool IsLocked { get; set; }
     internal bool IsAway { get; set; }
+
+    internal int Boots { get; set; }
+    internal string Identity { get; set; } = "server";
+
+    /// <summary>Runs in place of the reboot, and returns the exit code of systemctl, or 255 to end the login.</summary>
+    internal Func<int>? OnReboot { get; set; }
 
     /// <summary>Runs in place of the restart, and returns the exit code of ssh.</summary>
     internal Func<int>? OnInstall { get; set; }
@@ -42,6 +48,7 @@ internal sealed class FakeServers(string release) : IAsyncDisposable
         case $command in
         *dial-stdio*) dial keep <"$input" ;;
         *ORCH_UPLOAD*) ;;
+        'systemctl reboot'*) code=$(get /ssh/reboot); [ "$code" != 255 ] || exit 255; (exit "$code") ;;
         'cd /job'*) [ "$code" != 255 ] || exit 255; printf '%s\nruns\n' "$code" ;;
         *) if grep -q install-upload "$input"; then
                code=$(get /ssh/install) && echo /job
@@ -59,7 +66,9 @@ internal sealed class FakeServers(string release) : IAsyncDisposable
 
     internal Swarm Swarm { get; set; } = new() { Id = "swarm", Spec = new() { EncryptionConfig = new() { AutoLockManagers = true } } };
 
-    /// <summary>The installations with the heartbeat period of their time, and the unlocks.</summary>
+    internal IReadOnlyList<Service> Services { get; set; } = [];
+
+    /// <summary>The reboots, the installations with the heartbeat period of their time, and the unlocks.</summary>
     internal List<string> Acts { get; } = [];
 
     /// <summary>Runs before each response about the swarm.</summary>
@@ -91,6 +100,15 @@ internal sealed class FakeServers(string release) : IAsyncDisposable
     internal Task<CliResult> UpgradeAsync(string arguments, string input = "") => Run.OrchAsync(
         new SkippingTime(), ["-H", "ssh://root@10.0.0.1", "node", "upgrade", "--release", folder, .. arguments.Split(' ')], "/", input,
         ("PATH", folder));
+
+    internal Task<CliResult> RebootAsync(params string[] arguments) =>
+        Run.OrchAsync(new SkippingTime(), ["-H", "ssh://root@10.0.0.1", "node", "reboot", .. arguments], "/", "", ("PATH", folder));
+
+    internal int Reboot(FakeServer host)
+    {
+        (host.Boots, host.IsLocked) = (host.Boots + 1, host.IsManager && Swarm.Spec.EncryptionConfig.AutoLockManagers);
+        return 0;
+    }
 
     internal int Restart(FakeServer host)
     {
@@ -125,10 +143,14 @@ internal sealed class FakeServers(string release) : IAsyncDisposable
         {
             case "/ssh/look":
                 return Encoding.UTF8.GetBytes("kernel=6.1\nmachine=x86_64\nsystemd=yes\nfree=9000000\npackage=deb\n"
+                    + $"identity={host.Identity}\n"
                     + $"version=orch version {host.Version}\nbuild={host.Version}\n{(host.IsAway ? "" : "active=yes\n")}");
             case "/ssh/install":
                 Acts.Add($"install {host.Name} {Swarm.Spec.Dispatcher.HeartbeatPeriod.TotalSeconds}s");
                 return Encoding.UTF8.GetBytes($"{host.OnInstall?.Invoke() ?? Restart(host)}");
+            case "/ssh/reboot":
+                Acts.Add($"reboot {host.Name} {Swarm.Spec.Dispatcher.HeartbeatPeriod.TotalSeconds}s");
+                return Encoding.UTF8.GetBytes($"{host.OnReboot?.Invoke() ?? Reboot(host)}");
             case not null when host.IsAway:
                 return null;
             case "/info":
@@ -141,7 +163,9 @@ internal sealed class FakeServers(string release) : IAsyncDisposable
                 return Refuse(http, 400, "invalid key provided");
             case not null when !IsServing(host) || !hasQuorum || path == "/orch/proxy/logs":
                 return Refuse(http, 503, "unavailable");
-            case "/orch/problems":
+            case "/services":
+                return ModelJson.Write(Services);
+            case "/orch/problems" or "/orch/rebalance":
                 return [.. "{}"u8];
             case "/swarm/update" when http.Request.Query["version"] != $"{Swarm.Version.Index}":
                 return Refuse(http, 500, "update out of sequence");
@@ -179,7 +203,10 @@ internal sealed class FakeServers(string release) : IAsyncDisposable
     private Node ToNode(FakeServer host) => new()
     {
         Id = new($"id-{host.Name}"),
-        Description = new() { Hostname = host.Name, Engine = new() { EngineVersion = host.Version } },
+        Description = new()
+        {
+            Hostname = host.Name, Engine = new() { EngineVersion = host.Version }, Boot = new() { Id = $"{host.Boots}" },
+        },
         Status = new() { State = NodeState.Ready, Addr = host.Address },
         ManagerStatus = host.IsManager
             ? new() { Leader = host == Hosts[0], Reachability = IsServing(host) ? Reachability.Reachable : Reachability.Unreachable }
