@@ -1,3 +1,4 @@
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.Model.Formats;
@@ -8,7 +9,7 @@ namespace Orchestrator.Cli.Commands.Nodes.Restarts;
 internal static class RestartRules
 {
     /// <summary>A worker that does not come back costs the least. The leader comes last, so the leadership changes only once.</summary>
-    internal static IComparer<SurveyedNode> Order { get; } = Comparer<SurveyedNode>.Create(
+    internal static ComparisonBy<SurveyedNode> Order { get; } = new(
         (a, b) => Rank(a) == Rank(b) ? string.CompareOrdinal(a.Name, b.Name) : Rank(a) - Rank(b));
 
     /// <summary>Whether the managers keep their majority while one of them restarts, if all others are reachable.</summary>

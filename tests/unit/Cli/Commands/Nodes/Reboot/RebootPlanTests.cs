@@ -9,7 +9,7 @@ namespace Orchestrator.Tests.Unit.Cli.Commands.Nodes.Reboot;
 public sealed class RebootPlanTests
 {
     private static readonly Workload Idle = new([], [], []);
-    private static readonly RestartState Three = Cluster(Leader("a"), Manager("b"), Manager("c"));
+    private static readonly RestartState Three = StateOf(LeaderOf("a"), ManagerOf("b"), ManagerOf("c"));
     private static readonly Service Etcd = Replicated("etcd", 3, 3, "etcd-{{.Task.Slot}}");
 
     [Theory]
@@ -18,7 +18,7 @@ public sealed class RebootPlanTests
     [InlineData("d", "e b c a d")]
     public void Workers_come_first_then_followers_and_the_leader_and_the_command_s_own_host_last(string? client, string order)
     {
-        var cluster = Cluster(Leader("a"), Manager("b"), Manager("c"), Worker("e"), Worker("d"));
+        var cluster = StateOf(LeaderOf("a"), ManagerOf("b"), ManagerOf("c"), WorkerOf("e"), WorkerOf("d"));
 
         var plan = RebootPlan.Create(cluster, Idle, Survey(cluster), client);
 
@@ -30,15 +30,15 @@ public sealed class RebootPlanTests
     [Fact]
     public void All_problems_are_reported_at_once()
     {
-        var cluster = Cluster(Leader("a"), Worker("b"), Worker("c"), Worker("d"), Worker("e") with { Status = new() }) with
+        var cluster = StateOf(LeaderOf("a"), WorkerOf("b"), WorkerOf("c"), WorkerOf("d"), WorkerOf("e") with { Status = new() }) with
         {
             Operations = [new(OperationKind.Deploy, "shop")],
         };
         var nodes = cluster.Nodes;
         SurveyedNode[] chosen =
         [
-            new(nodes[0], Facts: null), new(nodes[1], Host with { Active = false }), new(nodes[2], Host with { IsDisabled = true }),
-            new(nodes[3] with { Description = new() { Hostname = "d" } }, Host), new(nodes[4], Host),
+            new(nodes[0], Facts: null), new(nodes[1], Healthy with { Active = false }), new(nodes[2], Healthy with { IsDisabled = true }),
+            new(nodes[3] with { Description = new() { Hostname = "d" } }, Healthy), new(nodes[4], Healthy),
         ];
 
         var problems = RebootPlan.Create(cluster, Idle with { Services = [Replicated("web", 1, 2)] }, chosen, client: null).Problems;
@@ -52,8 +52,8 @@ public sealed class RebootPlanTests
     [InlineData(5, "a", true)]
     public void With_a_manager_away_another_reboots_only_if_a_majority_is_left(int managers, string chosen, bool isAllowed)
     {
-        var away = Worker("x") with { ManagerStatus = new() { Reachability = Reachability.Unreachable } };
-        var cluster = Cluster([Leader("a"), away, Worker("w"), .. Enumerable.Range(0, managers - 2).Select(n => Manager($"m{n}"))]);
+        var away = WorkerOf("x") with { ManagerStatus = new() { Reachability = Reachability.Unreachable } };
+        var cluster = StateOf([LeaderOf("a"), away, WorkerOf("w"), .. Enumerable.Range(0, managers - 2).Select(n => ManagerOf($"m{n}"))]);
 
         var plan = RebootPlan.Create(cluster, Idle, [.. Survey(cluster).Where(target => target.Name == chosen)], client: null);
 
@@ -63,15 +63,15 @@ public sealed class RebootPlanTests
     [Fact]
     public void No_node_reboots_while_another_one_shuts_down()
     {
-        var leaving = Worker("b") with { Status = new() { State = NodeState.Ready, ShutdownAt = DateTimeOffset.UnixEpoch } };
-        Assert.Single(RebootPlan.Create(Cluster(Leader("a"), leaving), Idle, [new(Leader("a"), Host)], client: null).Problems);
+        var leaving = WorkerOf("b") with { Status = new() { State = NodeState.Ready, ShutdownAt = DateTimeOffset.UnixEpoch } };
+        Assert.Single(RebootPlan.Create(StateOf(LeaderOf("a"), leaving), Idle, [new(LeaderOf("a"), Healthy)], client: null).Problems);
     }
 
     [Fact]
     public void One_or_two_managers_reboot_although_the_quorum_is_lost_meanwhile()
     {
-        Assert.Empty(Plan(Cluster(Leader("a"), Manager("b")), Idle).Problems);
-        Assert.Empty(Plan(Cluster(Leader("a")), WithData(Etcd, "a", "a", "a")).Problems);
+        Assert.Empty(Plan(StateOf(LeaderOf("a"), ManagerOf("b")), Idle).Problems);
+        Assert.Empty(Plan(StateOf(LeaderOf("a")), WithData(Etcd, "a", "a", "a")).Problems);
     }
 
     [Fact]
@@ -94,7 +94,7 @@ public sealed class RebootPlanTests
     public void A_service_whose_data_cannot_leave_is_announced_as_down(NodeAvailability standby, bool hasCopy, int outages)
     {
         var work = WithData(Replicated("db", 1, 1), "b");
-        var cluster = Cluster(Leader("a") with { Spec = new() { Availability = standby } }, Worker("b"));
+        var cluster = StateOf(LeaderOf("a") with { Spec = new() { Availability = standby } }, WorkerOf("b"));
 
         var plan = Plan(cluster, hasCopy ? work with { Volumes = [VolumeOf(work.Tasks[0], "a")] } : work);
 
@@ -107,10 +107,10 @@ public sealed class RebootPlanTests
         Assert.Matches("--ignore 'a b'$", Plan(Three, Idle with { Services = [Replicated("a b", 0, 1)] }).Problems[0]);
 
     private static Workload WithData(Service service, params string[] nodes) =>
-        new([service], Tasks(service, nodes), [.. Tasks(service, nodes).Select(task => VolumeOf(task))]);
+        new([service], TasksOf(service, nodes), [.. TasksOf(service, nodes).Select(task => VolumeOf(task))]);
 
     private static RebootPlan Plan(RestartState cluster, Workload work) => RebootPlan.Create(cluster, work, Survey(cluster), client: null);
 
     private static SurveyedNode[] Survey(RestartState cluster) =>
-        [.. cluster.Nodes.Select(node => new SurveyedNode(node, Host with { Identity = node.Id.Value }))];
+        [.. cluster.Nodes.Select(node => new SurveyedNode(node, Healthy with { Identity = node.Id.Value }))];
 }

@@ -10,7 +10,7 @@ public sealed class RebootReturnPlanTests
     private static readonly Workload Complete = new([Replicated("web", 2, 2)], [], []);
 
     private static readonly NodeObservation Back =
-        new(new() { LocalNodeState = LocalNodeState.Active, Encryption = "off" }, Worker("b"), [], HasProxy: true);
+        new(new() { LocalNodeState = LocalNodeState.Active, Encryption = "off" }, WorkerOf("b"), [], HasProxy: true);
 
     [Fact]
     public void Only_another_boot_id_proves_a_reboot()
@@ -38,5 +38,5 @@ public sealed class RebootReturnPlanTests
     }
 
     private static List<string> List(NodeObservation now, Workload work, int seconds) =>
-        RebootReturnPlan.ListMissing(Back, now, Cluster(Leader("a"), now.Node), work, TimeSpan.FromSeconds(seconds));
+        RebootReturnPlan.ListMissing(Back, now, StateOf(LeaderOf("a"), now.Node), work, TimeSpan.FromSeconds(seconds));
 }

@@ -8,19 +8,19 @@ namespace Orchestrator.Tests.Unit.Cli.Commands.Nodes.Reboot;
 /// <summary>Makes the healthy objects that the tests of reboots damage. Each id is also the name.</summary>
 internal static class RebootScene
 {
-    internal static RemoteHostFacts Host { get; } = new() { Kernel = "6.1", Machine = "x86_64", Systemd = true, Active = true };
+    internal static RemoteHostFacts Healthy { get; } = new() { Kernel = "6.1", Machine = "x86_64", Systemd = true, Active = true };
 
-    internal static RestartState Cluster(params Node[] nodes) => new(new() { Id = "swarm" }, nodes);
+    internal static RestartState StateOf(params Node[] nodes) => new(new() { Id = "swarm" }, nodes);
 
-    internal static Node Worker(string name) => new()
+    internal static Node WorkerOf(string name) => new()
     {
         Id = new(name), Status = new() { State = NodeState.Ready }, Description = new() { Hostname = name, Boot = new() { Id = "first" } },
     };
 
-    internal static Node Manager(string name) => Worker(name) with { ManagerStatus = new() { Reachability = Reachability.Reachable } };
+    internal static Node ManagerOf(string name) => WorkerOf(name) with { ManagerStatus = new() { Reachability = Reachability.Reachable } };
 
-    internal static Node Leader(string name) =>
-        Worker(name) with { ManagerStatus = new() { Leader = true, Reachability = Reachability.Reachable } };
+    internal static Node LeaderOf(string name) =>
+        WorkerOf(name) with { ManagerStatus = new() { Leader = true, Reachability = Reachability.Reachable } };
 
     /// <param name="hostname">With the slot's template in it, the replicas are members of a set.</param>
     internal static Service Replicated(string name, ulong running, ulong desired, string? hostname = null) => new()
@@ -34,7 +34,7 @@ internal static class RebootScene
     };
 
     /// <summary>One running task on each of the nodes, in the order of the slots.</summary>
-    internal static ServiceTask[] Tasks(Service service, params string[] nodes) =>
+    internal static ServiceTask[] TasksOf(Service service, params string[] nodes) =>
     [
         .. nodes.Select((node, index) => new ServiceTask
         {

@@ -7,7 +7,7 @@ namespace Orchestrator.Tests.Unit.Cli.Commands.Nodes.Reboot;
 
 public sealed class WorkloadPlanTests
 {
-    private static readonly OwnedVolume Data = VolumeOf(Tasks(Replicated("db", 1, 1), "a")[0], "b");
+    private static readonly OwnedVolume Data = VolumeOf(TasksOf(Replicated("db", 1, 1), "a")[0], "b");
     private static readonly StandbyStatus Copy = Data.Status.Standbys[0];
 
     [Fact]
@@ -20,32 +20,32 @@ public sealed class WorkloadPlanTests
             job with { Spec = job.Spec with { Mode = new() { ReplicatedJob = new() } } },
         ];
 
-        Assert.Equal("web", Assert.Single(WorkloadPlan.ListShortfalls(Cluster(Leader("a")), new(services, [], []))).Subject);
+        Assert.Equal("web", Assert.Single(WorkloadPlan.ListShortfalls(StateOf(LeaderOf("a")), new(services, [], []))).Subject);
     }
 
     [Fact]
     public void A_standby_counts_once_its_node_is_up_and_its_copy_is_from_after_the_reboot()
     {
-        Assert.False(Lacks(Data, Worker("b")));
-        Assert.True(Lacks(Data, Worker("b") with { Status = new() { State = NodeState.Down } }));
-        Assert.True(Lacks(Data with { KnownStops = [new(new("b"), new("b"))] }, Worker("b")));
-        Assert.True(Lacks(Data with { Status = new() { Standbys = [Copy with { Epoch = 1 }] } }, Worker("b")));
-        Assert.True(Lacks(Data with { Status = new() { Standbys = [Copy with { Error = "full" }] } }, Worker("b")));
-        Assert.True(Lacks(Data with { Standbys = [] }, Worker("b")));
+        Assert.False(Lacks(Data, WorkerOf("b")));
+        Assert.True(Lacks(Data, WorkerOf("b") with { Status = new() { State = NodeState.Down } }));
+        Assert.True(Lacks(Data with { KnownStops = [new(new("b"), new("b"))] }, WorkerOf("b")));
+        Assert.True(Lacks(Data with { Status = new() { Standbys = [Copy with { Epoch = 1 }] } }, WorkerOf("b")));
+        Assert.True(Lacks(Data with { Status = new() { Standbys = [Copy with { Error = "full" }] } }, WorkerOf("b")));
+        Assert.True(Lacks(Data with { Standbys = [] }, WorkerOf("b")));
     }
 
     [Fact]
     public void A_copy_that_no_node_could_have_or_that_no_service_needs_is_not_missing()
     {
         Assert.False(Lacks(Data with { Standbys = [] }));
-        Assert.False(Lacks(Data with { Standbys = [] }, Worker("b") with { Spec = new() { Availability = NodeAvailability.Drain } }));
-        Assert.False(Lacks(Data with { Standbys = [], Users = [] }, Worker("b")));
+        Assert.False(Lacks(Data with { Standbys = [] }, WorkerOf("b") with { Spec = new() { Availability = NodeAvailability.Drain } }));
+        Assert.False(Lacks(Data with { Standbys = [], Users = [] }, WorkerOf("b")));
     }
 
     [Fact]
     public void An_ignored_volume_needs_no_copy() => Assert.Empty(WorkloadPlan.ListShortfalls(
-        Cluster(Leader("a"), Worker("b")), new Workload([], [], [Data with { Standbys = [] }]).Without([Data.Name])));
+        StateOf(LeaderOf("a"), WorkerOf("b")), new Workload([], [], [Data with { Standbys = [] }]).Without([Data.Name])));
 
     private static bool Lacks(OwnedVolume volume, params Node[] others) =>
-        WorkloadPlan.ListShortfalls(Cluster([Leader("a"), .. others]), new([], [], [volume])).Count > 0;
+        WorkloadPlan.ListShortfalls(StateOf([LeaderOf("a"), .. others]), new([], [], [volume])).Count > 0;
 }
