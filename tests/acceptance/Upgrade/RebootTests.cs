@@ -94,8 +94,8 @@ public sealed class RebootTests(ITestOutputHelper output)
     private static async Task<string> VisitAsync(LabCluster lab, int number) =>
         await lab.Network().GetAsync(Url(lab, await ChooseHostAsync(lab, number, 80)), "shop.test");
 
-    private static async Task<string> QueryAsync(LabCluster lab, int number, string sql) => await lab.Inside("switch").RunAsync(
-        $"env PGPASSWORD=secret PGCONNECT_TIMEOUT=5 timeout 10 psql -XAtq -U postgres -p 15432 -c '{sql}' "
+    private static async Task<string> QueryAsync(LabCluster lab, int number, string sql) => await CommandRunner.Machine.RunAsync(
+        $"nsenter --net={lab.Network().NamespacePath} env PGPASSWORD=secret timeout 10 psql -XAtq -U postgres -p 15432 -c '{sql}' "
         + $"-h {lab.Address(await ChooseHostAsync(lab, number, 15432))}");
 
     /// <summary>As a browser does with a name's addresses, it takes the next one if a host accepts no connection.</summary>

@@ -34,7 +34,7 @@ internal sealed record RebootPlan(IReadOnlyList<string> Problems, IReadOnlyList<
         if (chosen.Any(target => target.Node.ManagerStatus is not null) && RestartRules.CheckQuorum(cluster, chosen) is { } quorum)
             problems.Add(quorum);
 
-        // A locked node runs no task. Each node is planned again before its reboot, and so after the unlock.
+        // A locked manager may be the reason. Each node is planned again before its reboot, and so after the unlock.
         if (!chosen.Any(target => target.IsLocked))
             problems.AddRange(WorkloadPlan.ListShortfalls(cluster, work).Select(lack => $"{lack.Text}: repair it, {Ignore(lack.Subject)}"));
         return new(problems, [.. steps.OrderBy(step => step.EndsClient)]);
