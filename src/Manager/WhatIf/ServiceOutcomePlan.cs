@@ -2,7 +2,6 @@ using Orchestrator.Manager.Orchestration;
 using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Networking;
 using Orchestrator.Shared.Scheduling;
 using Orchestrator.Shared.Standbys;
 using Orchestrator.Shared.Volumes;
@@ -12,9 +11,6 @@ namespace Orchestrator.Manager.WhatIf;
 /// <summary>Describes the consequences of a scenario for one service, from the outcomes of its slots.</summary>
 internal static class ServiceOutcomePlan
 {
-    /// <summary>Two members have no majority that could outlast one of them.</summary>
-    private const int MinQuorumMembers = 3;
-
     private const int MaxNamedRoutes = 3;
 
     internal static IEnumerable<WhatIfFinding> Plan(WhatIfRun run, WhatIfService counts, IReadOnlyList<SlotOutcome> slots) =>
@@ -22,10 +18,7 @@ internal static class ServiceOutcomePlan
 
     /// <summary>The number of members that a set needs; null if the service is no such set, or the scenario changes its size.</summary>
     internal static int? Majority(WhatIfRun run, Service service) =>
-        SlotPlan.Count(service) is >= MinQuorumMembers and var members && !service.Spec.Mode.IsJob && !run.Scenario.Scales(service.Id)
-        && (MemberSets.AreNamedBySlot(service.Spec) || KeptAddresses.AreStable(service.Spec))
-            ? (members / 2) + 1
-            : null;
+        run.Scenario.Scales(service.Id) ? null : MemberSets.FindMajority(service.Spec, SlotPlan.Count(service));
 
     private static IEnumerable<WhatIfFinding> Findings(WhatIfRun run, WhatIfService counts, IReadOnlyList<SlotOutcome> slots)
     {
