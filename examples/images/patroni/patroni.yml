@@ -30,6 +30,7 @@ postgresql:
   use_pg_rewind: true
   remove_data_directory_on_rewind_failure: true
   basebackup: {checkpoint: fast}
+  callbacks: {on_role_change: create-slots}
   pg_hba:
     - local all all trust
     - local replication all trust

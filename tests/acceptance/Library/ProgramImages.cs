@@ -4,7 +4,7 @@ namespace Orchestrator.Tests.Acceptance.Library;
 internal static class ProgramImages
 {
     /// <summary>Gives every host these images.</summary>
-    /// <param name="images">postgres, mariadb, redis, nginx, wordpress, python or mosquitto, each with the tag that the test uses.</param>
+    /// <param name="images">Folders of <c>scripts/test/images</c>, each with the tag that the test uses.</param>
     internal static async Task LoadProgramsAsync(this LabCluster lab, params string[] images)
     {
         var archives = await new CommandRunner([Checkout.At("scripts/test/images/make"), .. images]).LinesAsync("");

@@ -64,6 +64,13 @@ internal sealed record ExampleScenario(params ExampleStep[] Steps)
         {
             Check = ("orch service logs notify_receiver", "Resolved"),
         },
+        ["postgres-ha.yml"] = new(
+            new("stack deploy") { Before = "orch image tag patroni:latest debian:12-slim" }, Looks("patronictl list", "Sync Standby"),
+            new("volume backup") { Before = "orch exec pg_admin as-admin psql -c 'create table orders as select 7 as id'" },
+            new("pg_restore") { Before = "orch exec pg_admin as-admin psql -c 'delete from orders'" })
+        {
+            Hosts = 3, Image = "patroni", Check = ("orch exec pg_admin as-admin psql -Atc 'select id from orders'", "^7$"),
+        },
         ["postgres-pitr.yml"] = new(
             new("dump-at")
             {

@@ -9,7 +9,7 @@ public sealed class OperationPageTests
         using var work = new ScratchFolder();
         await using var lab = await LabCluster.UpAsync(4, "--subnet", ReaderLab.Subnet, "--apart", "--no-firewall");
         var reader = new ReaderLab(lab, work);
-        await reader.PrepareAsync("postgres:17", "postgres:18", "python:3.13-slim");
+        await reader.PrepareAsync("postgres:17", "postgres:18", "python:3.13-slim", "patroni");
         var workstation = reader.Workstation;
 
         await reader.FollowGuideAsync(

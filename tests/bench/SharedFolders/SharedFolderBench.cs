@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using Orchestrator.Tests.Bench.Cluster;
 using Orchestrator.Tests.Bench.Volumes;
@@ -37,7 +36,9 @@ internal static class SharedFolderBench
         var megabytes = arguments.Length > 1 ? int.Parse(arguments[1], CultureInfo.InvariantCulture) : 1000;
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(rounds);
         ArgumentOutOfRangeException.ThrowIfLessThan(megabytes, rounds);
-        var archives = arguments.Length > 2 ? [.. arguments[2..].Select(Path.GetFullPath)] : await MakeImagesAsync();
+        var archives = arguments.Length > 2
+            ? [.. arguments[2..].Select(Path.GetFullPath)]
+            : await ProgramImages.MakeAsync("wordpress:6", "mariadb:10.11");
         await using var lab = await BenchLab.UpAsync(3, managers: 1);
         var app = new SharedFolderLab(lab);
 
@@ -55,20 +56,6 @@ internal static class SharedFolderBench
         await ComparePagesAsync(app, await StartSitesAsync(lab, app), rounds);
         await app.PrintMemoryAsync("two folders");
         return 0;
-    }
-
-    private static async Task<string[]> MakeImagesAsync()
-    {
-        var start = new ProcessStartInfo("scripts/test/images/make", ["wordpress:6", "mariadb:10.11"])
-        {
-            RedirectStandardOutput = true, UseShellExecute = false,
-        };
-        using var make = Process.Start(start)!;
-        var printed = await make.StandardOutput.ReadToEndAsync();
-        await make.WaitForExitAsync();
-        return make.ExitCode == 0
-            ? printed.Split('\n', StringSplitOptions.RemoveEmptyEntries)
-            : throw new InvalidOperationException($"{start.FileName}: exit code {make.ExitCode}");
     }
 
     private static async Task MountSshfsAsync(BenchLab lab)

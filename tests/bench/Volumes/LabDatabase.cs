@@ -7,7 +7,9 @@ namespace Orchestrator.Tests.Bench.Volumes;
 /// <summary>PostgreSQL with its default settings in a lab. pgbench reaches it from outside of the cluster, by a published port.</summary>
 internal sealed class LabDatabase(BenchLab lab, LabVolume volume, string address)
 {
-    private const string Programs = "/usr/lib/postgresql/15/bin", Image = "demo-postgres:15", Load = "pgbench -n -c 4 -j 2";
+    internal const string Load = "pgbench -n -c 4 -j 2";
+
+    private const string Programs = "/usr/lib/postgresql/15/bin", Image = "demo-postgres:15";
 
     /// <summary>The tables and indexes of one unit of pgbench's scale.</summary>
     private const double MegabytesPerScale = 15.7;
@@ -15,6 +17,8 @@ internal sealed class LabDatabase(BenchLab lab, LabVolume volume, string address
     internal LabVolume Volume => volume;
 
     private string Folder => Path.Combine(lab.Data("host1"), "pgbench");
+
+    internal static int ScaleOf(int megabytes) => (int)Math.Ceiling(megabytes / MegabytesPerScale);
 
     /// <summary>The working directory must be the repository's root.</summary>
     /// <param name="entry">The host at which clients reach the port; by default the database's own.</param>
@@ -31,7 +35,7 @@ internal sealed class LabDatabase(BenchLab lab, LabVolume volume, string address
             "--secret", "source=db-password,uid=70", "--config", "source=hba,target=/etc/hba", "--env", "HBA_FILE=/etc/hba",
             "--publish", "5432:5432", "--stop-grace-period", "60s", Image);
         var database = new LabDatabase(lab, volume, await lab.AddressAsync(entry ?? primary));
-        await database.RunAsync($"await; pgbench -i -q -s {Math.Ceiling(megabytes / MegabytesPerScale)}");
+        await database.RunAsync($"await; pgbench -i -q -s {ScaleOf(megabytes)}");
         await volume.SyncAsync();
         return database;
     }

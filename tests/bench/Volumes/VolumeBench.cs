@@ -21,6 +21,7 @@ internal static class VolumeBench
         ("standby", 1000, megabytes => DatabaseBench.MeasureStandbyAsync(megabytes, StandbyStorage.Disk)),
         ("standby-memory", 1000, megabytes => DatabaseBench.MeasureStandbyAsync(megabytes, StandbyStorage.Memory)),
         ("standby-stack", 1000, DatabaseBench.MeasureStackAsync),
+        ("patroni", 300, PatroniBench.MeasureAsync),
         ("memory-large", 4000, megabytes => CopyBench.MeasureMemoryAsync(FileSet.Large(megabytes / 10), FileSet.Large(megabytes))),
         ("memory-small", 500_000, files => CopyBench.MeasureMemoryAsync(FileSet.Small(files / 10), FileSet.Small(files))),
     ];
