@@ -36,7 +36,7 @@ services:
     volumes: [postgres:/data]
     secrets: [admin_password, db_password]
     shm_size: 256m
-    pre_stop: [{command: [hand-over]}]
+    pre_stop: [{command: [prepare-switchover]}]
     stop_grace_period: 1m
     depends_on:
       etcd: {condition: service_healthy}
@@ -54,6 +54,9 @@ services:
     command: [start-etcd]
     hostname: etcd-{{.Task.Slot}}
     volumes: [etcd:/data]
+    # A drain stops the node's two members together, and the switchover needs etcd.
+    pre_stop: [{command: [sleep, "8"]}]
+    stop_grace_period: 20s
     deploy: *members
     x-orch:
       addresses: stable

@@ -1,4 +1,4 @@
-# bin/with-patroni-env adds the member's name, its address and the passwords.
+# scripts/with-patroni-env adds the member's name, its address and the passwords.
 scope: postgres
 log: {level: WARNING} # INFO writes a line each second
 restapi: {listen: "0.0.0.0:8008"}
