@@ -2,7 +2,9 @@
 scope: postgres
 log: {level: WARNING} # INFO writes a line each second
 restapi: {listen: "0.0.0.0:8008"}
-etcd3: {hosts: ["etcd-1:2379", "etcd-2:2379", "etcd-3:2379"]}
+# Not "etcd3": there, Patroni 3.0.2 renews the leader's key without comparing it. A former leader with a stale view can then take the key
+# back after a partition, without its successor's commits.
+etcd: {hosts: ["etcd-1:2379", "etcd-2:2379", "etcd-3:2379"]}
 watchdog: {mode: "off"}
 
 bootstrap:

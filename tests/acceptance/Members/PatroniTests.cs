@@ -29,19 +29,23 @@ public sealed class PatroniTests(ITestOutputHelper output)
     [Fact]
     public Task A_partition_and_a_power_cut_of_all_nodes_lose_no_order() => RunAsync(3, async (lab, disks, database) =>
     {
-        var host = await database.LeaderAsync();
-        var pause = await database.MeasureAsync("partition of the leader", host, async () =>
+        List<double> pauses = [];
+        for (var round = 1; round <= LabPostgres.Rounds(2); round++)
         {
-            await lab.CutAsync(host);
-            await database.Orders.ProgressAsync(database.Hosts.Except([host]));
-            await lab.HealAsync(host);
-        });
+            var host = await database.LeaderAsync();
+            pauses.Add(await database.MeasureAsync($"partition {round}, of {host}", host, async () =>
+            {
+                await lab.CutAsync(host);
+                await database.Orders.ProgressAsync(database.Hosts.Except([host]));
+                await lab.HealAsync(host);
+            }));
+        }
         await database.MeasureAsync("power cut of all nodes", null, async () =>
         {
             await disks.PowerOffAsync([.. lab.Hosts]);
             await disks.PowerOnAsync([.. lab.Hosts]);
         });
-        Assert.InRange(pause, 0, FailoverSeconds);
+        Assert.InRange(pauses.Max(), 0, FailoverSeconds);
     });
 
     [Fact]
@@ -154,11 +158,16 @@ public sealed class PatroniTests(ITestOutputHelper output)
         await using var lab = await LabCluster.UpAsync(hosts);
         await using var disks = await LabDisks.AttachAsync(lab);
         var database = new LabPatroni(lab, work, output);
-        await database.StartAsync();
-        if (await Wait.FailureAsync(() => test(lab, disks, database)) is not { } failure)
-            return;
-        foreach (var command in new[] { "stack ps pg", "problems", "service logs --tail 60 pg_postgres", "service logs --tail 10 pg_etcd" })
-            output.WriteLine($"{await database.Orch.TryAsync(command)}");
-        Assert.Fail($"{failure}");
+        try
+        {
+            await database.StartAsync();
+            await test(lab, disks, database);
+        }
+        catch
+        {
+            foreach (var command in new[] { "stack ps pg", "service logs -t --tail 300 pg_postgres", "service logs -t --tail 20 pg_etcd" })
+                output.WriteLine($"{await database.Orch.TryAsync(command)}");
+            throw;
+        }
     }
 }
