@@ -32,7 +32,7 @@ internal static class PriorityRules
         return victims.Count;
     }
 
-    /// <summary>Tasks with ports, data or rules about other services may wait for those, so they are left out.</summary>
+    /// <summary>Tasks with ports, data or rules about other services may wait for those, and any task for tasks that stop.</summary>
     internal static void NoTaskWaitsForALowerPriority(ClusterState state)
     {
         var waiting = state.Tasks.Scan().Where(task => task is
@@ -44,7 +44,8 @@ internal static class PriorityRules
         {
             var nodes = state.Nodes.Values.Where(node => MayTake(node, task)).ToList();
             var old = task.AwaitsHandover ? state.Tasks.InSlot(task.ServiceId, SlotId.For(task)) : [];
-            if (nodes.Exists(node => Fits(state, node, task, other => !other.IsLive || old.Contains(other))))
+            var vacated = nodes.FindAll(node => state.Tasks.OnNode(node.Id).Any(other => other.OccupiesNode && !other.IsLive));
+            if (vacated.Exists(node => Fits(state, node, task, other => !other.IsLive || old.Contains(other) || IsVictim(state, other))))
                 continue;
             var held = nodes.Find(node => Fits(state, node, task, other => !other.IsLive || MustGiveWay(state, other, task)));
             if (held is not null)
@@ -60,6 +61,9 @@ internal static class PriorityRules
         select $"{task.NodeId} {task.Name} {Priority(state, task)} {reserved.MemoryBytes >> 20} MiB {reserved.NanoCpus / 1e9} CPUs "
             + $"{task.Status.State}/{task.DesiredState} {string.Join(',', task.Preempts ?? [])} {task.Status.Err}\n")
         + string.Join('\n', state.Services.Values.Select(service => StateJson.ServiceSpec.WriteText(service.Spec)));
+
+    private static bool IsVictim(ClusterState state, ServiceTask task) =>
+        state.Tasks.OnNode(task.NodeId).Any(other => other.IsLive && other.OccupiesNode && other.Preempts?.Contains(task.Id) == true);
 
     private static bool MustGiveWay(ClusterState state, ServiceTask other, ServiceTask task)
     {

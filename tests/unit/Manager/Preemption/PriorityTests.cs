@@ -79,10 +79,10 @@ public sealed class PriorityTests
     [Fact]
     public void A_preemptor_that_cannot_start_holds_only_its_own_room_and_is_named()
     {
-        room.Deploy(Service("batch", 2, units: 2, Low), Service("db", 0, units: 0));
+        room.Deploy(Service("batch", 1, units: 4, Low), Service("db", 1, units: 9));
         room.Deploy(Service("stuck", 1, units: 6) with { Orch = new() { Priority = High, DependsOn = [new() { Service = "db" }] } });
         room.Deploy(Service("small", 2, units: 2));
-        Assert.Equal((0, 2, 1), (room.Serving("stuck"), room.Serving("batch"), room.Serving("small")));
+        Assert.Equal((0, 1, 1), (room.Serving("stuck"), room.Serving("batch"), room.Serving("small")));
         Assert.Contains("stuck.1", room.Live("small").Last().Status.Err, StringComparison.Ordinal);
     }
 
