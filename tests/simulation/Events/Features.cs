@@ -57,6 +57,7 @@ internal static class Features
         new("previews", lab => lab.DeployAsync($"web: {{{Sleeper}}}", flags: "--expire 7d"),
             Sync(lab => Assert.Equal((true, 1), (lab.State.Lifetimes.ContainsKey("app"), Running(lab).Count)))),
         new("who may connect", lab => lab.DeployAsync($"web: {{{Sleeper}}}, db: {{{Sleeper}, x-orch: {{allow: [web]}}}}"), Sync(IsClosed)),
+        new("priority", PreemptAsync, Sync(HasItsRoom)),
     ];
 
     /// <summary>The containers of the stack <c>app</c> on all hosts that are on, whatever the managers believe.</summary>
@@ -71,6 +72,28 @@ internal static class Features
         check(lab);
         return Task.CompletedTask;
     };
+
+    /// <summary>Each task reserves a whole host, and those of a low priority have taken all.</summary>
+    private static async Task PreemptAsync(AdviceLab lab)
+    {
+        const string Whole = "resources: {reservations: {cpus: 1}}";
+        foreach (var host in lab.Cluster.Hosts)
+            lab.Describe(host.Id.Value, node => node with { Resources = new() { NanoCpus = 1_000_000_000 } });
+        var batch = await lab.WriteAsync(
+            "batch/compose.yml", $"x-orch: {{priority: low}}\nservices: {{crunch: {{{Sleeper}, deploy: {{replicas: 4, {Whole}}}}}}}");
+        await lab.RunAsync($"stack deploy --detach --resolve-image never -c {batch} batch");
+        await lab.PassAsync(10);
+        await lab.DeployWebAsync($"deploy: {{{Whole}}}");
+    }
+
+    /// <summary>The service runs, and the low priority has each other host that takes tasks.</summary>
+    private static void HasItsRoom(AdviceLab lab)
+    {
+        var hosts = lab.Cluster.Hosts.Where(host => host.IsOn && lab.State.Nodes[host.Id].Spec.Availability == NodeAvailability.Active);
+        Assert.Single(Running(lab));
+        Assert.All(hosts, host => Assert.Single(
+            host.Containers.Values, container => container.IsRunning && container.Labels[StackSpec.NamespaceLabel] != "pr1"));
+    }
 
     /// <summary>The table of a new leader closes the database at each of its addresses, and admits each address of its client.</summary>
     private static void IsClosed(AdviceLab lab)

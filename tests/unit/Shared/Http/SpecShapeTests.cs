@@ -16,7 +16,7 @@ public sealed class SpecShapeTests
     [InlineData("TaskSpec", typeof(TaskSpec), "ImageDigest")]
     [InlineData("Task", typeof(ServiceTask),
         "NetworksAttachments HostPorts SpecVersion Run ServiceName NotBefore RunningSince Relief Handover Penalties Volumes "
-        + "EarlierFailures SlotHostname")]
+        + "EarlierFailures SlotHostname Preempts PreemptedBy")]
     [InlineData("TaskStatus", typeof(ServiceTaskStatus),
         "NextAttempt GivenUp RunsHooks AwaitsListener RangeTaken Listens PortMismatch RanFor NotReady IsPaused IsRecycled OomKills CleanStart Cause")]
     [InlineData("Node", typeof(Node), "WireGuardAddr ClusterAddr BoundAddr Number DataPathAddr")]
