@@ -20,7 +20,7 @@ public static class MemberSets
     public static bool AreNamedBySlot(ServiceSpec spec) => spec.TaskTemplate.ContainerSpec is { } container
         && (HasSlot(container.Hostname) || container.Mounts.Any(static m => HasSlot(m.Source) && !PathMounts.IsAnonymous(m)));
 
-    /// <summary>The number of members that a clustered program needs; null if the service is none, or has too few for a majority.</summary>
+    /// <summary>The number of members that a clustered program needs; null for other services, and below three members.</summary>
     public static int? FindMajority(ServiceSpec spec, int members) =>
         members >= 3 && !spec.Mode.IsJob && (AreNamedBySlot(spec) || KeptAddresses.AreStable(spec)) ? (members / 2) + 1 : null;
 

@@ -19,9 +19,11 @@ internal static class StandbyRoom
         var kept = new NodeCache.Column<(long NanoCpus, long MemoryBytes)>(node => Measure(set.State, task, node.Node.Id));
         return
         [
-            (node, _) => wanted.NanoCpus == 0 || wanted.NanoCpus + kept[node].NanoCpus <= node.FreeNanoCpus,
-            (node, _) => wanted.MemoryBytes == 0 || wanted.MemoryBytes + kept[node].MemoryBytes <= node.FreeMemory,
+            (node, _) => Leaves(wanted.NanoCpus, kept[node].NanoCpus, node.FreeNanoCpus),
+            (node, _) => Leaves(wanted.MemoryBytes, kept[node].MemoryBytes, node.FreeMemory),
         ];
+
+        static bool Leaves(long amount, long forStandby, long free) => amount == 0 || amount + forStandby <= free;
     }
 
     internal static bool IsExempt(ServiceTask task, CandidateSet set) => Concerns(task, set.State) && set.CountsOf(task.ServiceId).IsEmpty;
@@ -54,8 +56,10 @@ internal static class StandbyRoom
         if (!state.Services.TryGetValue(user, out var service) || !state.Services.TryGetValue(task.ServiceId, out var job))
             return null;
         var (own, other) = (PreemptionRules.PriorityOf(state, job), PreemptionRules.PriorityOf(state, service));
-        var isPreemptible = (own < other || PreemptionRules.IsPreview(state, job)) && PreemptionRules.MayBeRepeated(state, job, task);
-        var runs = state.Tasks.IndexFor(user).Counts.Live > 0 && !service.Spec.Mode.IsJob;
-        return runs && own <= other && !isPreemptible ? service.Spec.TaskTemplate.Resources?.Reservations : null;
+        var needsNoFailover = service.Spec.Mode.IsJob || state.Tasks.IndexFor(user).Counts.Live == 0;
+        if (needsNoFailover || own > other)
+            return null;
+        var isPreemptible = own < other && PreemptionRules.MayBeRepeated(state, job, task);
+        return isPreemptible ? null : service.Spec.TaskTemplate.Resources?.Reservations;
     }
 }

@@ -56,7 +56,7 @@ internal static class PreemptionRules
             ? new($"waits for {Name(victims)} to stop and make room", ProblemTypes.TaskPreempts)
             : null;
 
-    /// <summary>The prepared task for which this one has to stop now; null if there is none.</summary>
+    /// <summary>The prepared task that needs the victim's room now; null while the victim may keep running.</summary>
     internal static ServiceTask? FindPreemptor(ClusterState state, ServiceTask victim)
     {
         if (!victim.OccupiesNode || !Reserves(victim.Spec))

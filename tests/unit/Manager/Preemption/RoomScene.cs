@@ -7,7 +7,7 @@ using Orchestrator.Shared.Volumes;
 
 namespace Orchestrator.Tests.Unit.Manager.Preemption;
 
-/// <summary>Nodes with room for eight units each, whose tasks do at once what they are told.</summary>
+/// <summary>Each node has room for eight units, and starts and stops its tasks at once.</summary>
 internal sealed class RoomScene(int nodes)
 {
     private const long Unit = 128L << 20;

@@ -5,7 +5,7 @@ using Orchestrator.Shared.Model.Formats;
 namespace Orchestrator.Cli.Commands.Nodes.Reboot;
 
 /// <summary>The reboot of one node.</summary>
-/// <param name="Outages">The services that have no replica meanwhile, because their data cannot leave the node.</param>
+/// <param name="Outages">The services that are down during the reboot, because their data cannot leave the node.</param>
 /// <param name="EndsClient">The command itself runs on that node.</param>
 internal sealed record RebootStep(SurveyedNode Target, IReadOnlyList<string> Outages, bool EndsClient);
 
