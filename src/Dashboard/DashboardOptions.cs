@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Security;
-using Orchestrator.Shared.Model.Users;
+using Orchestrator.Shared.Http;
 
 namespace Orchestrator.Dashboard;
 
@@ -26,16 +26,10 @@ public sealed record DashboardOptions
     /// Set if the managers serve the dashboard behind the cluster's proxies. Its cookies are then valid on all of them, and it has no
     /// rights of its own.
     /// </summary>
-    public Func<byte[]>? SessionKey { get; init; }
-
-    /// <summary>Set with <see cref="SessionKey"/>.</summary>
-    public SharedLogouts? Logouts { get; init; }
-
-    /// <summary>Set with <see cref="SessionKey"/>. Returns the certificate of the private CA as PEM.</summary>
-    public Func<CancellationToken, Task<string>>? ReadPrivateCa { get; init; }
+    public DashboardCluster? Cluster { get; init; }
 
     /// <summary>Browsers reach it by HTTPS.</summary>
-    public bool IsSecure => Certificate is not null || SessionKey is not null;
+    public bool IsSecure => Certificate is not null || Cluster is not null;
 
     public bool HasLogin => Password is not null || AsksForToken;
 }

@@ -35,7 +35,7 @@ public sealed class DashboardServer : IAsyncDisposable
     private DashboardServer(DashboardOptions options, DaemonClient daemon, TimeProvider time)
     {
         (this.options, this.daemon, this.time) = (options, daemon, time);
-        authenticator = new DashboardAuthenticator(options.Password, time, options.SessionKey, options.Logouts);
+        authenticator = new DashboardAuthenticator(options.Password, time, options.Cluster?.SessionKey, options.Cluster?.Logouts);
         cookies = new(options);
         bound = options.Listen;
     }
@@ -98,6 +98,7 @@ public sealed class DashboardServer : IAsyncDisposable
         routes.MapPublic("GET /orch-ca.crt", new PrivateCaRoute(options, daemon).ServeAsync);
         routes.MapPublic("POST /login", LogInAsync);
         routes.MapPublic("POST /logout", LogOutAsync);
+        new OidcRoutes(options.Cluster?.Oidc, (http, token) => cookies.Set(http, authenticator.LogInUser(token))).Map(routes);
         routes.MapPublic("GET /", PageAsync);
         foreach (var unknown in (string[])["api", "own", "terminal"])
             routes.MapPublic($"GET /{unknown}/{{path*}}",
@@ -158,7 +159,7 @@ public sealed class DashboardServer : IAsyncDisposable
 
         // A token is random and long, so attempts to guess one need no delay.
         var token = options.HasLogin ? UserToken.Parse(given.Trim())?.Text : null;
-        if (token is null && options.SessionKey is null)
+        if (token is null && options.Cluster is null)
             cookies.Set(request.Http, authenticator.LogIn(given, request.Http.Connection.RemoteIpAddress));
         else if (token is not null && await IsUserAsync(token, request.Stop))
             cookies.Set(request.Http, authenticator.LogInUser(token));

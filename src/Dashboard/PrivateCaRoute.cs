@@ -9,7 +9,7 @@ internal sealed class PrivateCaRoute(DashboardOptions options, DaemonClient daem
     /// <summary>iOS offers to install DER of this type, unless it comes as an attachment. Android goes by the file's extension.</summary>
     internal async Task ServeAsync(ApiRequest request)
     {
-        var pem = await (options.ReadPrivateCa ?? AskDaemonAsync)(request.Stop);
+        var pem = await (options.Cluster?.ReadPrivateCa ?? AskDaemonAsync)(request.Stop);
         var der = Convert.FromBase64String(pem[PemEncoding.Find(pem).Base64Data]);
         var response = request.Http.Response;
         (response.ContentType, response.ContentLength) = ("application/x-x509-ca-cert", der.Length);

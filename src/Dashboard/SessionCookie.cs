@@ -18,5 +18,5 @@ internal sealed class SessionCookie(DashboardOptions options)
     /// names of the domain from setting the cookie of the managers' dashboard.
     /// </summary>
     private string Name(HttpContext http) =>
-        options.SessionKey is null ? $"orch-dashboard-{http.Connection.LocalPort}" : "__Host-orch-dashboard";
+        options.Cluster is null ? $"orch-dashboard-{http.Connection.LocalPort}" : "__Host-orch-dashboard";
 }

@@ -71,13 +71,15 @@ internal sealed record EngineAddress(string Path, string ChosenBy)
         List<EngineAddress> managers = !string.IsNullOrEmpty(flags.Host) ? [Parse(flags.Host, "-H", flags, environment)]
             : environment.GetValueOrDefault("ORCH_HOST") is { Length: > 0 } host ? [Parse(host, "ORCH_HOST", flags, environment)]
             : [.. token.Addresses.Select(address => Parse($"tcp://{address}", TokenVariable, flags, environment))];
-        return managers[0] with
-        {
-            Token = token,
-            Tcp = managers[0].Tcp is { } first ? first with { Pin = token.Pin } : null,
-            Fallbacks = [.. managers.Skip(1).Select(other => other.Tcp! with { Pin = token.Pin })],
-        };
+        return WithToken(managers, token);
     }
+
+    private static EngineAddress WithToken(List<EngineAddress> managers, UserToken token) => managers[0] with
+    {
+        Token = token,
+        Tcp = managers[0].Tcp is { } first ? first with { Pin = token.Pin } : null,
+        Fallbacks = [.. managers.Skip(1).Select(other => other.Tcp! with { Pin = token.Pin })],
+    };
 
     private static EngineAddress FromContext(SelectedContext choice, EngineFlags flags, IReadOnlyDictionary<string, string> environment)
     {
@@ -87,6 +89,10 @@ internal sealed record EngineAddress(string Path, string ChosenBy)
             throw new EngineUnreachableException($"{chosenBy}, chosen by {choice.ChosenBy}, does not exist: \"orch context ls\" lists the contexts, and \"orch context use default\" returns to the default");
         if (context.Host.Length == 0)
             return Socket(DefaultPath, chosenBy, flags);
+
+        // A login's token knows several managers. It no longer counts when the context was given another address.
+        if (store.FindToken(choice.Name) is { } token && context.Host == $"tcp://{token.Addresses[0]}")
+            return WithToken([.. token.Addresses.Select(one => Parse($"tcp://{one}", chosenBy, flags, environment))], token);
         var files = System.IO.Path.Combine(store.TlsFolder(choice.Name), ContextStore.Endpoint);
         if (context.SkipsVerify)
             throw new EngineUnreachableException($"{chosenBy} skips verification of the daemon's certificate, which is not allowed: "

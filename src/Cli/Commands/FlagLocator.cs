@@ -29,7 +29,7 @@ internal static class FlagLocator
         ["Notifications.ClusterName"] = "notify-name", ["Proxy.Dashboard"] = "dashboard", ["Proxy.TrustedProxies"] = "proxy-trusted",
         ["Proxy.ProxyProtocolFrom"] = "proxy-protocol-from", ["Proxy.Traefik"] = "traefik-option traefik-config traefik-labels",
         ["Raft.KeepOldSnapshots"] = "max-snapshots", ["SubnetSize"] = "default-addr-pool-mask-length", ["VolumeData"] = "volumes",
-        ["WireGuard"] = "encrypt", ["Floating"] = "floating-address",
+        ["WireGuard"] = "encrypt", ["Floating"] = "floating-address", ["Oidc.TrustedRoots"] = "oidc-ca",
 
         // Services
         ["CapabilityAdd"] = "cap-add", ["CapabilityDrop"] = "cap-drop", ["Dir"] = "workdir", ["DNSConfig"] = "dns",

@@ -334,7 +334,9 @@ public sealed class DaemonHost
                 ApiForwardingServer = new ApiForwardingServer(router, new SharedImages(worker.Images), time, log),
                 RouteProxy = proxy, Floating = floating!,
                 ServeUser = new DashboardDispatcher(membership.RequireCluster, startup.Dashboard, options.OwnSocketPath, time, logs)
-                    .Before(users.ServeUserAsync),
+                {
+                    Oidc = new(membership.RequireCluster, () => membership.Manager?.Self ?? default, audit, time),
+                }.Before(users.ServeUserAsync),
                 Options = options,
                 Time = time,
                 Logs = logs,

@@ -2,8 +2,8 @@ using System.Collections.Immutable;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Daemon.Roots;
+using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Users;
 using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Daemon.Settings;
@@ -12,8 +12,7 @@ namespace Orchestrator.Daemon.Settings;
 /// Makes the handler of the dashboard's requests. It reads stack files as the command line does, which the daemon does not know.
 /// </summary>
 /// <param name="socket">The path of the daemon's own socket.</param>
-public delegate RequestDelegate DashboardFactory(
-    string socket, Func<byte[]> sessionKey, SharedLogouts logouts, Func<CancellationToken, Task<string>> readCa, ILoggerFactory logs);
+public delegate RequestDelegate DashboardFactory(string socket, DashboardCluster cluster, ILoggerFactory logs);
 
 /// <summary>The command line of <c>orch daemon</c>: its flags, and the configuration file, which is read again at SIGHUP.</summary>
 public sealed record DaemonStartup

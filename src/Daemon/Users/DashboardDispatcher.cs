@@ -2,10 +2,12 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Daemon.Settings;
+using Orchestrator.Manager.Oidc.Api;
 using Orchestrator.Manager.Routes.Api;
 using Orchestrator.Manager.Routes.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.Users.Api;
+using Orchestrator.Shared.Http;
 
 namespace Orchestrator.Daemon.Users;
 
@@ -20,6 +22,8 @@ internal sealed class DashboardDispatcher(
 
     private RequestDelegate? dashboard;
 
+    internal required OidcApi Oidc { get; init; }
+
     internal RequestDelegate Before(RequestDelegate api) => http =>
     {
         if (create is null || !http.Request.Headers.ContainsKey(DashboardRoute.Header)
@@ -33,8 +37,9 @@ internal sealed class DashboardDispatcher(
     private RequestDelegate Start(DashboardFactory factory)
     {
         var logouts = new UserLogouts(requireCluster, time);
-        return factory(
-            socket, () => UserIssuer.DeriveSessionKey(requireCluster().Current), new(logouts.ContainsAsync, logouts.AddAsync),
-            new PrivateCaReader(requireCluster, time).ReadAsync, logs);
+        var cluster = new DashboardCluster(
+            () => UserIssuer.DeriveSessionKey(requireCluster().Current), new(logouts.ContainsAsync, logouts.AddAsync),
+            new PrivateCaReader(requireCluster, time).ReadAsync, Oidc.Logins);
+        return factory(socket, cluster, logs);
     }
 }

@@ -6,6 +6,7 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.Users.Api;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Oidc;
 using Orchestrator.Shared.Model.Users;
 
 namespace Orchestrator.Daemon.Users;
@@ -48,6 +49,11 @@ internal sealed class UserAuthenticator(
     private static Credential? ReadCertificate(HttpContext http) =>
         http.Features.Get<ITlsConnectionFeature>()?.ClientCertificate is { } certificate ? new(UserAccess.Hash(certificate), false) : null;
 
+    /// <summary>The end of a refusal. The cluster forgets a session that has ended, so an unknown credential may be one.</summary>
+    private static string AdviseLogin(ICluster cluster) => cluster.Current.Swarm?.Spec is { Oidc: not null, Proxy: { } proxy }
+        ? $". A login lasts {UserSession.Lifetime.TotalHours:0} hours: run \"orch user login {proxy.DashboardAddress}\""
+        : "";
+
     private static Task RefuseAsync(HttpContext http, int status, string message)
     {
         http.Response.Headers.Connection = "close";
@@ -78,13 +84,13 @@ internal sealed class UserAuthenticator(
         {
             var kind = credential.IsToken ? "token" : "certificate";
             await RefuseAsync(http, CallAudit.Unknown,
-                $"the {kind} is not that of a user of this cluster: the user was removed, or got new credentials");
+                $"the {kind} is not that of a user of this cluster: the user was removed, or got new credentials{AdviseLogin(cluster)}");
             return;
         }
 
         if (FindExpiry(user) is { } expiry)
         {
-            await RefuseAsync(http, user.CallerName, expiry);
+            await RefuseAsync(http, user.CallerName, expiry + (user.Session?.Until <= time.GetUtcNow() ? AdviseLogin(cluster) : ""));
             return;
         }
 
@@ -109,9 +115,9 @@ internal sealed class UserAuthenticator(
         return (cluster, UserAccess.FindUser(await cluster.FreshAsync(stop), credential.Hash, credential.IsToken));
     }
 
-    /// <summary>The reason for refusing a user that has expired; otherwise null.</summary>
-    private string? FindExpiry(ClusterUser user) => user.Spec is { ExpiresAt: { } end, Name: var name } && end <= time.GetUtcNow()
-        ? $"user {name} expired at {end.UtcDateTime:u}. An admin can extend it: orch user update {name} --expires 90d"
+    /// <summary>The reason for refusing a user or a session that has expired; otherwise null.</summary>
+    private string? FindExpiry(ClusterUser user) => user.Spec.ExpiresAt <= time.GetUtcNow() ? user.Spec.ExplainExpired()
+        : user.Session?.Until <= time.GetUtcNow() ? $"the login expired at {user.Session.Until.UtcDateTime:u}"
         : null;
 
     private async Task WatchAsync(HttpContext http, Credential credential, ClusterUser user, CancellationToken over)

@@ -1,10 +1,12 @@
 using System.Security.Cryptography;
+using Orchestrator.Manager.Oidc.Api;
 using Orchestrator.Manager.Routes.DnsRecords;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Oidc;
 using Orchestrator.Shared.Routes;
 using Orchestrator.Shared.Security;
 
@@ -77,6 +79,8 @@ internal sealed class SwarmApi(ISwarmNode node, ClusterAccess access)
         var state = access.State;
         var before = state.Swarm?.Spec ?? throw new ApiException(503, ClusterAccess.NoManager);
         await CheckDnsProviderAsync(before.Acme, spec.Acme, request.Stop);
+        var oidc = spec.Oidc == new OidcConfig() ? null : spec.Oidc ?? before.Oidc;
+        await OidcProvider.CheckChangeAsync(before.Oidc, oidc, access.Time, request.Stop);
         var warnings = await CheckFloatingAsync(state, spec, request.Stop);
         var requested = new SecurityRequest(spec)
         {
@@ -92,6 +96,7 @@ internal sealed class SwarmApi(ISwarmNode node, ClusterAccess access)
             CaConfig = spec.CaConfig with { SigningCaKey = null }, // the key is stored with the cluster's secrets instead
             Dispatcher = Dispatcher(before.Dispatcher, spec.Dispatcher),
             Backup = spec.Backup is { To: "" } ? null : spec.Backup ?? before.Backup, // stock clients post the spec back without it
+            Oidc = oidc,
         };
         await access.ProposeAsync(new UpdateSwarm(request.Number("version"), kept) { At = access.Now, Security = change }, request);
         if (FindLoginWarning(before.Acme, access.State) is { } warning)

@@ -21,8 +21,7 @@ internal static class DaemonCommand
                 {
                     ConfigFile = call.Get(file) is { } path ? Path.GetFullPath(path, shell.Folder) : null,
                     Validate = call.Get(validate),
-                    Dashboard = (socket, sessionKey, logouts, readCa, logs) =>
-                        DashboardCommand.Host(call.Anonymous(socket), sessionKey, logouts, readCa, logs),
+                    Dashboard = (socket, cluster, logs) => DashboardCommand.Host(call.Anonymous(socket), cluster, logs),
                     Flags = flags.Where(f => call.Has(f.Option))
                         .ToImmutableSortedDictionary(f => f.Setting.Key, f => ValuesOf(call, f.Option), StringComparer.Ordinal),
                 },

@@ -1,5 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
+using Orchestrator.Shared.Security;
 
 namespace Orchestrator.Shared.Http;
 
@@ -15,6 +17,18 @@ public static class HttpHandlers
         var handler = Over(static async (to, stop) =>
             new NetworkStream(await TcpDialer.ConnectAsync(to.DnsEndPoint, stop), ownsSocket: true));
         (handler.UseProxy, handler.Proxy) = (proxy is not null, proxy);
+        return handler;
+    }
+
+    /// <param name="roots">PEM roots for the servers' certificates; null: the host's.</param>
+    public static SocketsHttpHandler Trusting(this SocketsHttpHandler handler, string? roots)
+    {
+        if (string.IsNullOrEmpty(roots))
+            return handler;
+        var policy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
+        policy.CustomTrustStore.ImportFromPem(roots);
+        policy.ApplicationPolicy.Add(CertificateUsage.Server);
+        handler.SslOptions.CertificateChainPolicy = policy;
         return handler;
     }
 

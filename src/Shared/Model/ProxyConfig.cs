@@ -46,6 +46,11 @@ public sealed record ProxyConfig
     /// </summary>
     public string? Dashboard { get; init; }
 
+    /// <summary>The dashboard's host as in a URL, with a port other than 443.</summary>
+    [JsonIgnore]
+    public string? DashboardAddress =>
+        Dashboard is [_, ..] host ? new UriBuilder(Uri.UriSchemeHttps, host, HttpsPort ?? DefaultHttpsPort).Uri.Authority : null;
+
     /// <summary>The name of the default certificate's secret; null if that certificate is off or self-signed.</summary>
     public string? FindCertificateSecret() => DefaultCertificate is null or "" or SelfSigned ? null : DefaultCertificate;
 

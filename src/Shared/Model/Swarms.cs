@@ -103,6 +103,9 @@ public sealed record SwarmSpec
 
     /// <summary>Not in the Engine API. In an update, absent means unchanged, and an object without addresses removes them.</summary>
     public Networking.FloatingConfig? Floating { get; init; }
+
+    /// <summary>Not in the Engine API. In an update, absent means unchanged, and an empty object ends single sign-on.</summary>
+    public Oidc.OidcConfig? Oidc { get; init; }
 }
 
 /// <summary>The <c>EncryptionConfig</c> of the swarm's spec, which turns autolock on or off.</summary>

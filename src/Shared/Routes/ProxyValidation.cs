@@ -94,10 +94,10 @@ public static class ProxyValidation
     }
 
     // The value is not repeated: it may be a key that was written in place of its secret's name.
-    private static void Secret(ProblemCollector found, string where, string? name) => found.When(
+    internal static void Secret(ProblemCollector found, string where, string? name) => found.When(
         name is { Length: > 0 } && !PayloadValidation.IsName(name), where, "this takes the name of a secret, not a file or its content");
 
-    private static string? FindRootsMistake(string pem)
+    internal static string? FindRootsMistake(string pem)
     {
         if (pem.Length > MaxRootsLength)
             return $"the authority's roots are longer than {MaxRootsLength} characters";

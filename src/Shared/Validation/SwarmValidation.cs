@@ -32,6 +32,7 @@ public static class SwarmValidation
             $"data path port {swarm.DataPathPort} is outside of 1024 to 49151");
         found.When(swarm.Spec.Backup is not null, "Spec.Backup", "backups need a secret, so set them with an update of the swarm");
         found.When(swarm.Spec.Floating is not null, "Spec.Floating", "set a floating address with an update of the swarm");
+        found.When(swarm.Spec.Oidc is not null, "Spec.Oidc", "set up single sign-on with an update of the swarm");
         Spec(swarm.Spec, "Spec.", found);
         if (swarm.Spec.WireGuard is { Enabled: true } encryption)
             found.Add(CheckPorts(encryption, swarm.DataPathPort, "Spec.WireGuard.Port"));
@@ -48,6 +49,7 @@ public static class SwarmValidation
         var found = new ProblemCollector();
         Spec(spec, "", found);
         found.Add(spec.Floating?.Check("Floating") ?? []);
+        found.Add(spec.Oidc is { } oidc ? OidcValidation.Check(oidc) : []);
         if (spec.Backup is { } backup)
         {
             found.Add(BackupPolicyValidation.Check(backup).Select(problem => problem with { Where = $"Backup.{problem.Where}" }));

@@ -27,6 +27,7 @@ public static class UserValidation
         if (spec is { Role: not UserRole.Deployer, Quota: not null })
             problems.Add(new("Quota", "only a deployer has a quota"));
         problems.AddRange(QuotaResource.Check(spec.Quota));
+        problems.AddRange(OidcValidation.Check(spec));
         foreach (var constraint in spec.Constraints ?? [])
         {
             if (PlacementConstraint.Parse(constraint, out var problem) is null)

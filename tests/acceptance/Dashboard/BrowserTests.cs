@@ -67,6 +67,18 @@ public sealed class BrowserTests
     }
 
     [Fact]
+    public async Task People_log_in_through_a_provider_in_the_browser_and_in_the_terminal()
+    {
+        Assert.SkipUnless(ClientPrograms.Has("docker") && ClientPrograms.Has("faketime"), "docker or faketime is not on this machine");
+        await using var lab = await LabCluster.UpAsync(3);
+        await using var journey = await Journey.BeginAsync();
+        journey.IsOnMachine = true;
+        await TakeAsync(
+            journey, ["nsenter", $"--net=/proc/{lab.State.Switch!.Process.Pid}/ns/net", "node"], "oidc_journey.js",
+            ("LAB_ROOT", lab.Root), ("LAB_NAME", lab.Name), ("LAB_SOCKET", lab.Socket("host3")));
+    }
+
+    [Fact]
     public async Task Every_page_is_legible_and_without_a_fault_of_accessibility()
     {
         await using var journey = await Journey.BeginAsync();

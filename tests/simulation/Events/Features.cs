@@ -1,13 +1,16 @@
 using System.Net;
 using Orchestrator.Manager.Access.Dispatch;
 using Orchestrator.Manager.Disks.Dispatch;
+using Orchestrator.Manager.Oidc.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Floating;
 using Orchestrator.Manager.State.Nodes;
+using Orchestrator.Manager.Users.Api;
 using Orchestrator.Manager.Users.State;
 using Orchestrator.Manager.Volumes.Dispatch;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Oidc;
 using Orchestrator.Shared.Model.Users;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Tests.Simulation.Advice;
@@ -58,6 +61,7 @@ internal static class Features
             Sync(lab => Assert.Equal((true, 1), (lab.State.Lifetimes.ContainsKey("app"), Running(lab).Count)))),
         new("who may connect", lab => lab.DeployAsync($"web: {{{Sleeper}}}, db: {{{Sleeper}, x-orch: {{allow: [web]}}}}"), Sync(IsClosed)),
         new("priority", PreemptAsync, Sync(HasItsRoom)),
+        new("single sign-on", LogInAsync, Sync(HasItsSession)),
     ];
 
     /// <summary>The containers of the stack <c>app</c> on all hosts that are on, whatever the managers believe.</summary>
@@ -195,6 +199,22 @@ internal static class Features
         lab.Apply(new CreateUser("ann", ann, new("token", "certificate"), new("ca", "certificate", "key", "key")) { At = lab.Now });
         await lab.DeployWebAsync();
     }
+
+    private static async Task LogInAsync(AdviceLab lab)
+    {
+        var (swarm, provider) = (lab.State.Swarm!, new OidcConfig { Issuer = "https://id.example", Client = "orch" });
+        var spec = swarm.Spec with { Oidc = provider, Proxy = new() { Dashboard = "orch.example" } };
+        lab.Apply(new UpdateSwarm(swarm.Version.Index, spec) { At = lab.Now });
+        var dev = new UserSpec { Name = "dev", OidcGroup = "developers" };
+        lab.Apply(new CreateUser("dev", dev, new("", ""), new("ca", "certificate", "key", "key")) { At = lab.Now });
+        var session = new UserSession("bob@shop.example", lab.Now + UserSession.Lifetime, "token", "certificate");
+        lab.Apply(new BeginSession("dev", lab.State.Users["dev"].User.Version.Index, provider.Registration, session) { At = lab.Now });
+        await lab.DeployWebAsync();
+    }
+
+    private static void HasItsSession(AdviceLab lab) => Assert.Equal(
+        ("orch", "user:dev/bob@shop.example"),
+        (lab.State.Swarm!.Spec.Oidc?.Client, UserAccess.FindUser(lab.State, "token", isToken: true)?.CallerName));
 
     private static void NodesKnowTheQuota(AdviceLab lab)
     {

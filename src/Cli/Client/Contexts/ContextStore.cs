@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model.Users;
 using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Cli.Client.Contexts;
@@ -15,6 +16,9 @@ namespace Orchestrator.Cli.Client.Contexts;
 internal sealed class ContextStore(string folder)
 {
     internal const string Endpoint = "docker";
+
+    /// <summary>A login's token lies beside its certificate, as the file of an endpoint that docker does not read.</summary>
+    private const string TokenEndpoint = "orch", TokenFile = "token";
 
     private string Meta => Path.Combine(folder, "contexts", "meta");
 
@@ -62,6 +66,15 @@ internal sealed class ContextStore(string folder)
             written.Write(content);
         }
     }
+
+    /// <summary>Null unless <c>orch user login</c> has made the context.</summary>
+    internal UserToken? FindToken(string name) =>
+        Path.Combine(TlsFolder(name), TokenEndpoint, TokenFile) is var path && File.Exists(path)
+            ? UserToken.Parse(InputFile.ReadText(path))
+            : null;
+
+    internal void SaveToken(string name, string token) => SaveTls(
+        name, TokenEndpoint, new Dictionary<string, byte[]>(StringComparer.Ordinal) { [TokenFile] = Encoding.ASCII.GetBytes(token) });
 
     internal void Remove(string name)
     {

@@ -66,10 +66,9 @@ internal static class DashboardCommand
 
     /// <summary>The same dashboard inside a manager's daemon, for as long as that runs.</summary>
     /// <param name="call">Its client must be anonymous.</param>
-    internal static RequestDelegate Host(
-        Invocation call, Func<byte[]> sessionKey, SharedLogouts logouts, Func<CancellationToken, Task<string>> readCa, ILoggerFactory logs)
+    internal static RequestDelegate Host(Invocation call, DashboardCluster cluster, ILoggerFactory logs)
     {
-        var options = new DashboardOptions { AsksForToken = true, SessionKey = sessionKey, Logouts = logouts, ReadPrivateCa = readCa };
+        var options = new DashboardOptions { AsksForToken = true, Cluster = cluster };
         return DashboardServer.CreateHandler(options, CreateDaemonClient(call.Client), OwnRoutes(call), call.Shell.Time, logs);
     }
 

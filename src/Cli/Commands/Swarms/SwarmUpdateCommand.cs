@@ -2,6 +2,7 @@ using System.CommandLine;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Alerts;
 using Orchestrator.Cli.Commands.Backups;
+using Orchestrator.Cli.Commands.Oidc;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
 
@@ -16,6 +17,7 @@ internal static class SwarmUpdateCommand
         var backups = new SwarmBackupFlags();
         var notify = new NotifyFlags();
         var floating = new FloatingFlag();
+        var oidc = new OidcFlags();
         var locked = new Option<bool?>("--autolock")
         {
             Description = "Change manager autolocking setting (true|false)", Arity = ArgumentArity.ZeroOrOne,
@@ -25,12 +27,12 @@ internal static class SwarmUpdateCommand
         var lost = Flags.Text(
             "--node-lost-after", "Time from a node's last heartbeat until its tasks are replaced (ns|us|ms|s|m|h)", "duration");
         var history = Flags.Text("--task-history-limit", "Task history retention limit", "int");
-        return new Command("update", "Change cluster settings: HTTPS certificates, alerts, dashboard, proxy, encryption and backups")
+        return new Command("update", "Change cluster settings: HTTPS certificates, alerts, dashboard, logins, proxy, encryption and backups")
             .WithAction(shell, [locked, expiry, heartbeat, lost, history], async (call, stop) =>
         {
             var swarm = await call.Client.GetAsync<Swarm>("/swarm", stop);
             var before = swarm.Spec.EncryptionConfig.AutoLockManagers;
-            var spec = notify.Apply(call, backups.Apply(call, more.Apply(call, floating.Apply(call, swarm.Spec))));
+            var spec = notify.Apply(call, backups.Apply(call, more.Apply(call, floating.Apply(call, oidc.Apply(call, swarm.Spec)))));
             if (call.Has(locked))
                 spec = spec with { EncryptionConfig = new() { AutoLockManagers = call.Get(locked) ?? true } };
             if (FlagValues.Parse(call, expiry, Compose.Values.GoDurations.Parse) is { } validity)
@@ -50,8 +52,9 @@ internal static class SwarmUpdateCommand
                 await UnlockCommands.ExplainAsync(call, stop);
             await floating.WaitAsync(call, stop);
             await more.ReportAsync(call, stop);
+            await oidc.ReportAsync(call, stop);
             await notify.TestAsync(call, stop);
             return 0;
-        }).With(more.All).With([more.Encrypt.Rotate, floating.Option]).With(backups.All).With(notify.All);
+        }).With(more.All).With([more.Encrypt.Rotate, floating.Option]).With(backups.All).With(notify.All).With(oidc.All);
     }
 }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Inspection;
+using Orchestrator.Cli.Commands.Oidc;
 using Orchestrator.Cli.Compose.Values;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
@@ -16,8 +17,8 @@ internal static class UserCommands
 
     internal static Command Create(Shell shell) => Flags.Group(
         "user", "Manage the users of the cluster and their roles", UserCredentialCommands.Create(shell),
-        InspectCommand.For(shell, "user", "users"), List(shell), UserCredentialCommands.RegistryToken(shell), Remove(shell),
-        UserCredentialCommands.Rotate(shell), Update(shell), WhoAmI(shell));
+        InspectCommand.For(shell, "user", "users"), List(shell), UserLoginCommand.Create(shell), UserCredentialCommands.RegistryToken(shell),
+        Remove(shell), UserCredentialCommands.Rotate(shell), Update(shell), WhoAmI(shell));
 
     internal static Option<string?> RoleFlag() =>
         Flags.Text("--role", "viewer (read-only, cannot see secrets or variables), deployer (manages its own stacks) or admin", "role");
@@ -59,7 +60,8 @@ internal static class UserCommands
         return new Command("ls", "List users").Also("list").WithAction(shell, [format, quiet], async (call, stop) =>
         {
             var users = await call.Client.GetAsync<IReadOnlyList<ClusterUser>>(Route, stop);
-            var listing = Listing(call.Now, users.Any(user => user.Spec.Quota is not null) ? ["Quota"] : []);
+            string[] quota = users.Any(user => user.Spec.Quota is not null) ? ["Quota"] : [];
+            var listing = Listing(call.Now, users.Any(user => user.Spec.UsesOidc) ? [.. quota, "Login"] : quota);
             await call.WriteAsync(listing, users, call.FormatOf(null, format, quiet, "{{.Name}}"));
             return 0;
         });
@@ -86,10 +88,11 @@ internal static class UserCommands
         var addConstraints = Flags.List("--constraint-add", UserCredentialCommands.ConstraintHelp, "constraint");
         var removeConstraints =
             Flags.List("--constraint-rm", "Remove a constraint. Services keep it until their next deploy", "constraint");
-        var quota = QuotaFlag.Create();
-        return new Command("update", "Change a user's role, stacks, grants, constraints, quota or expiry, and close its open connections")
+        var (quota, oidc) = (QuotaFlag.Create(), new UserOidcFlags());
+        return new Command("update", "Change a user's role, stacks, grants, constraints, quota, login or expiry, and close its connections")
             .WithAction(
-            shell, [role, expiry, addStacks, removeStacks, addGrants, removeGrants, addConstraints, removeConstraints, quota, name],
+            shell,
+            [role, expiry, addStacks, removeStacks, addGrants, removeGrants, addConstraints, removeConstraints, quota, .. oidc.All, name],
             async (call, stop) =>
         {
             var wanted = ReadRole(call, role);
@@ -97,7 +100,7 @@ internal static class UserCommands
             var user = await call.Client.GetAsync<ClusterUser>(path, stop);
             var (old, isDeployer) = (user.Spec, (wanted ?? user.Spec.Role) == UserRole.Deployer);
             string[] revoked = [.. (call.Get(removeGrants) ?? []).Select(UserGrants.Normalize)];
-            var spec = old with
+            var spec = oidc.Apply(call, old) with
             {
                 Role = wanted ?? old.Role,
                 ExpiresAt = ReadExpiry(call, expiry, old.ExpiresAt),
@@ -112,6 +115,7 @@ internal static class UserCommands
             await call.Client.SendAsync(
                 HttpMethod.Post, FormattableString.Invariant($"{path}/update?version={user.Version.Index}"), spec, stop);
             await shell.Out.WriteLineAsync(old.Name);
+            await call.WarnAsync(UserOidcFlags.DescribeChange(old, spec));
             return 0;
         });
     }
@@ -163,6 +167,7 @@ internal static class UserCommands
                 Severity = user => user.Spec.ExpiresAt <= now ? Severity.Bad : Severity.Plain,
             },
             new("Quota", "QUOTA", user => QuotaFlag.Describe(user.Spec.Quota, user.QuotaUse)),
+            new("Login", "LOGIN", user => UserOidcFlags.Describe(user.Spec)),
         ],
         ["Name", "Role", "Stacks", "Grants", "CreatedAt", "ExpiresAt", "LastUse", .. further])
     { Terminal = new() { Sentences = ["Quota"] } };

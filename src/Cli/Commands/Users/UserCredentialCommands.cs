@@ -4,8 +4,10 @@ using System.Text.Json.Nodes;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Client.Contexts;
 using Orchestrator.Cli.Commands.Contexts;
+using Orchestrator.Cli.Commands.Oidc;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Users;
 
 namespace Orchestrator.Cli.Commands.Users;
@@ -26,9 +28,9 @@ internal static class UserCredentialCommands
             "A stack that the deployer may manage, or a pattern for previews such as 'pr-*'. It does not have to exist yet", "stack");
         var grants = Flags.List("--grant", GrantWords, "grant");
         var (constraints, expiry) = (Flags.List("--constraint", ConstraintHelp, "constraint"), UserCommands.ExpiryFlag());
-        var quota = QuotaFlag.Create();
-        return new Command("create", "Create a user and print its token. It is shown only once")
-            .WithAction(shell, [role, stacks, grants, constraints, quota, expiry, hosts, output, name], (call, stop) =>
+        var (quota, oidc) = (QuotaFlag.Create(), new UserOidcFlags());
+        return new Command("create", "Create a user. Without single sign-on, print its token, which is shown only once")
+            .WithAction(shell, [role, stacks, grants, constraints, quota, expiry, .. oidc.All, hosts, output, name], (call, stop) =>
         {
             var spec = new UserSpec
             {
@@ -40,6 +42,9 @@ internal static class UserCredentialCommands
                 Quota = QuotaFlag.Read(call, quota, null),
                 ExpiresAt = UserCommands.ReadExpiry(call, expiry, null),
             };
+            spec = oidc.Apply(call, spec);
+            if (UserOidcFlags.Admits(spec) && call.Has(output))
+                throw new CommandException($"{output.Name} conflicts with single sign-on, where \"orch user login\" makes the context");
             var request = new UserRequest { Spec = spec, Hosts = call.Get(hosts) ?? [] };
             return IssueAsync(call, spec.Name, $"{UserCommands.Route}/create", request, call.Get(output), stop);
         });
@@ -48,7 +53,7 @@ internal static class UserCredentialCommands
     internal static Command Rotate(Shell shell)
     {
         var (hosts, output, name) = (Hosts(), Output(), Flags.One("USER"));
-        return new Command("rotate", "Replace a user's token and context file. The old ones stop working")
+        return new Command("rotate", "Replace a user's token and context file, or end its logins by single sign-on")
             .WithAction(shell, [hosts, output, name], (call, stop) => IssueAsync(
                 call, call.Get(name), $"{UserCommands.Route}/{EngineClient.Name(call.Get(name))}/rotate",
                 new() { Hosts = call.Get(hosts) ?? [] }, call.Get(output), stop));
@@ -62,6 +67,14 @@ internal static class UserCredentialCommands
             return 0;
         });
 
+    internal static EngineContext CreateContext(string name, string user, UserCredentials credentials) =>
+        new(new JsonObject()) { Name = name, Description = $"user {user}", Host = $"tcp://{FindAddress(credentials)}" };
+
+    /// <summary>The TLS files of a context, by name.</summary>
+    internal static Dictionary<string, byte[]> ListFiles(UserCredentials credentials) =>
+        new[] { ("ca.pem", credentials.Authority), ("cert.pem", credentials.Certificate), ("key.pem", credentials.Key) }
+            .ToDictionary(file => file.Item1, file => Encoding.ASCII.GetBytes(file.Item2 + "\n"), StringComparer.Ordinal);
+
     private static Option<string[]> Hosts() =>
         Flags.List("--address", "Host name or IP address that the user connects to (default: the managers' addresses)", "host");
 
@@ -73,22 +86,30 @@ internal static class UserCredentialCommands
     {
         // Created first: a wrong path must not leave a user whose key is lost.
         await using var file = output is null ? null : ContextTransfer.CreatePrivate(Path.GetFullPath(output, call.Shell.Folder));
-        UserCredentials credentials;
+        UserCredentials? credentials = null;
         try
         {
-            credentials = await call.Client.SendAsync<UserRequest, UserCredentials>(HttpMethod.Post, path, request, stop);
+            credentials = await call.Client.SendRawAsync(
+                HttpMethod.Post, path, ModelJson.Write(request),
+                static body => body.Length == 0 ? null : ModelJson.Read<UserCredentials>(body), stop);
         }
-        catch when (file is not null)
+        finally
         {
-            File.Delete(file.Name);
-            throw;
+            if (file is not null && credentials is null)
+                File.Delete(file.Name);
         }
 
-        var address = UserToken.Parse(credentials.Token)?.Addresses[0]
-            ?? throw new CommandException("the daemon has sent a token that this client cannot read");
+        if (credentials is null)
+        {
+            var dashboard = (await call.Client.GetAsync<Swarm>("/swarm", stop)).Spec.Proxy?.DashboardAddress;
+            await call.WarnAsync([$"{name} has no token. It logs in at https://{dashboard}, or with \"orch user login {dashboard}\"."]);
+            return 0;
+        }
+
+        var address = FindAddress(credentials);
         await call.Shell.Out.WriteLineAsync(credentials.Token);
         if (file is not null)
-            await file.WriteAsync(Archive(name, address, credentials), stop);
+            await file.WriteAsync(Archive(name, credentials), stop);
         if (call.Shell.IsTerminal)
         {
             await call.Shell.Error.WriteLineAsync(
@@ -99,8 +120,10 @@ internal static class UserCredentialCommands
         return 0;
     }
 
-    private static byte[] Archive(string name, string address, UserCredentials credentials) => ContextTransfer.Write(
-        new EngineContext(new JsonObject()) { Name = name, Description = $"user {name}", Host = $"tcp://{address}" },
-        new[] { ("ca.pem", credentials.Authority), ("cert.pem", credentials.Certificate), ("key.pem", credentials.Key) }
-            .Select(file => ($"tls/{ContextStore.Endpoint}/{file.Item1}", Encoding.ASCII.GetBytes(file.Item2 + "\n"))));
+    private static string FindAddress(UserCredentials credentials) => UserToken.Parse(credentials.Token)?.Addresses[0]
+        ?? throw new CommandException("the daemon has sent a token that this client cannot read");
+
+    private static byte[] Archive(string name, UserCredentials credentials) => ContextTransfer.Write(
+        CreateContext(name, name, credentials),
+        ListFiles(credentials).Select(file => ($"tls/{ContextStore.Endpoint}/{file.Key}", file.Value)));
 }

@@ -2,7 +2,7 @@ using Orchestrator.Manager.State;
 
 namespace Orchestrator.Manager.Routes.State;
 
-/// <summary>The secrets that the cluster's settings for its proxies, for ACME and for mail name.</summary>
+/// <summary>The secrets that the cluster's settings for its proxies, for ACME, for mail and for single sign-on name.</summary>
 internal static class ProxySecrets
 {
     /// <summary>Each user completes the words "in use by".</summary>
@@ -14,6 +14,8 @@ internal static class ProxySecrets
             yield return "the orders of certificates";
         if (state.Swarm?.Spec.Notifications?.Receivers.Any(receiver => receiver.Mail?.Secret == secret) == true)
             yield return "the alerts by email";
+        if (state.Swarm?.Spec.Oidc?.Secret == secret)
+            yield return "single sign-on";
     }
 
     /// <summary>The index of the last change of the settings or secrets that every order depends on.</summary>

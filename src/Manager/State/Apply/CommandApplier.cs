@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Diagnostics;
 using Orchestrator.Manager.Backups.State;
 using Orchestrator.Manager.Deploys.State;
+using Orchestrator.Manager.Oidc.State;
 using Orchestrator.Manager.Previews.State;
 using Orchestrator.Manager.Routes.State;
 using Orchestrator.Manager.Standbys.State;
@@ -177,6 +178,8 @@ internal static class CommandApplier
                 draft, PayloadSteps.Configs(draft), update.Id, update.Version, update.Spec); break;
             case RemoveConfig remove: PayloadSteps.Remove(draft, PayloadSteps.Configs(draft), remove.Id); break;
             case UserCommand change: UserSteps.Apply(draft, change); break;
+            case BeginSession begin: SessionSteps.Begin(draft, begin); break;
+            case EndSession end: SessionSteps.End(draft, end); break;
             case SetRegistry set: RegistrySteps.Set(draft, set); break;
             case CreateRegistryToken create: RegistrySteps.Create(draft, create); break;
             case RemoveRegistryToken remove: RegistrySteps.Remove(draft, remove); break;

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using Orchestrator.Manager.Backups.State;
+using Orchestrator.Manager.Oidc.State;
 using Orchestrator.Manager.Routes.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Replay;
@@ -61,6 +62,7 @@ internal static class SwarmSteps
             draft.Put(swarm with { Spec = command.Spec with { Dispatcher = dispatcher with { NodeLostAfter = null } } });
         else
             draft.Put(swarm with { Spec = command.Spec });
+        SessionSteps.EndAllOfFormerProvider(draft, swarm.Spec.Oidc);
         if (command.Security is { } security)
             SetSecurity(draft, security);
     }

@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using Orchestrator.Manager.Backups.State;
 using Orchestrator.Manager.Deploys.State;
+using Orchestrator.Manager.Oidc.State;
 using Orchestrator.Manager.Users.State;
 using Orchestrator.Manager.Users.State.Quotas;
 using Orchestrator.Manager.Volumes.State;
@@ -54,6 +55,8 @@ namespace Orchestrator.Manager.State.Commands;
 [JsonDerivedType(typeof(UpdateUser), "user-update")]
 [JsonDerivedType(typeof(RotateUser), "user-rotate")]
 [JsonDerivedType(typeof(LogOutUser), "user-logout")]
+[JsonDerivedType(typeof(BeginSession), "session-begin")]
+[JsonDerivedType(typeof(EndSession), "session-end")]
 [JsonDerivedType(typeof(SetQuotaLease), "quota-lease-set")]
 [JsonDerivedType(typeof(RemoveUser), "user-remove")]
 [JsonDerivedType(typeof(SetRegistry), "registry-set")]

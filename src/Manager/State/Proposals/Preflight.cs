@@ -1,5 +1,6 @@
 using Orchestrator.Manager.Access.State;
 using Orchestrator.Manager.Backups.State;
+using Orchestrator.Manager.Oidc.State;
 using Orchestrator.Manager.Previews.State;
 using Orchestrator.Manager.Routes.State;
 using Orchestrator.Manager.State.Apply;
@@ -52,7 +53,11 @@ internal static class Preflight
             CreateRegistryToken create => RegistryValidation.Check(create.Token),
             _ => [],
         };
-        problems = [.. problems, .. BackupAdmission.Check(state, command), .. AccessAdmission.Check(state, command)];
+        problems =
+        [
+            .. problems, .. BackupAdmission.Check(state, command), .. AccessAdmission.Check(state, command),
+            .. OidcAdmission.Check(state, command),
+        ];
         if (WireGuardChecks.Check(state, command) is { Count: > 0 } unencrypted)
             problems = [.. problems, .. unencrypted];
         if (problems.Count == 0)

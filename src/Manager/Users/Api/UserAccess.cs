@@ -19,7 +19,7 @@ public static class UserAccess
     /// <summary>The user whose token or certificate has this hash; null if none has.</summary>
     /// <remarks>The time of the comparison says something about a hash, which does not help to find the credential.</remarks>
     public static ClusterUser? FindUser(ClusterState state, string hash, bool isToken) =>
-        state.Users.Values.FirstOrDefault(stored => (isToken ? stored.Login.TokenHash : stored.Login.CertificateHash) == hash)?.User;
+        state.Users.Values.Select(stored => stored.FindCaller(hash, isToken)).FirstOrDefault(caller => caller is not null);
 
     public static IReadOnlyList<string> ListNames(ClusterState state) =>
         [.. state.Users.Values.Select(stored => stored.User.Spec.Name).Order(StringComparer.Ordinal)];

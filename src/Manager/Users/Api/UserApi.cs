@@ -16,8 +16,9 @@ internal sealed class UserApi(ISwarmNode node, ClusterAccess access)
 {
     internal void Map(ApiRouter router)
     {
-        router.Map("GET", "/orch/whoami", Permission.Basic, request => request.ReplyAsync(
-            request.User?.Spec ?? new() { Name = request.Http.Features.Get<ICallerFeature>()?.Name ?? "", Role = UserRole.Admin }));
+        router.Map("GET", "/orch/whoami", Permission.Basic, request => request.ReplyAsync(request.User?.User is { } caller
+            ? caller.Spec with { ExpiresAt = caller.ValidUntil, Oidc = caller.Session?.Person }
+            : new() { Name = request.Http.Features.Get<ICallerFeature>()?.Name ?? "", Role = UserRole.Admin }));
         var routes = new ClusterRoutes(router, access);
         routes.Map("GET", "/orch/whoami/registry-token", Permission.Build, ShowRegistryTokenAsync);
         routes.Map("GET", "/orch/whoami/quota", Permission.Basic, request => request.ReplyAsync(
@@ -37,6 +38,8 @@ internal sealed class UserApi(ISwarmNode node, ClusterAccess access)
         Grants = [.. spec.Grants.Select(UserGrants.Normalize).Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)],
         Constraints = spec.Constraints is [_, ..] constraints ? [.. constraints.Distinct(StringComparer.Ordinal)] : null,
         Quota = spec.Quota == QuotaAmounts.None ? null : spec.Quota,
+        Oidc = spec.Oidc is [_, ..] address ? address.ToLowerInvariant() : null,
+        OidcGroup = spec.OidcGroup is [_, ..] ? spec.OidcGroup : null,
     };
 
     private static void Require(IReadOnlyList<Problem> problems)
@@ -60,9 +63,9 @@ internal sealed class UserApi(ISwarmNode node, ClusterAccess access)
     private Task ShowRegistryTokenAsync(ApiRequest request)
     {
         var state = access.State;
-        var user = state.Users.GetValueOrDefault(request.User?.User.Id ?? "")
-            ?? throw new ApiException(400, "this client is no user: create a token with \"orch registry token create\"");
-        return request.ReplyAsync(new RegistryTokenReply { Id = user.User.CallerName, Token = UserRegistryTokens.Derive(state, user) });
+        if (request.User?.User is not { } caller || !state.Users.ContainsKey(caller.Id))
+            throw new ApiException(400, "this client is no user: create a token with \"orch registry token create\"");
+        return request.ReplyAsync(new RegistryTokenReply { Id = caller.CallerName, Token = UserRegistryTokens.Derive(state, caller) });
     }
 
     private StoredUser Find(ApiRequest request)
@@ -78,14 +81,16 @@ internal sealed class UserApi(ISwarmNode node, ClusterAccess access)
         var (state, spec) = (access.State, Normalize(wanted.Spec ?? new()));
         Require([.. UserValidation.Check(spec), .. CheckExpiry(spec), .. UserValidation.CheckHosts(wanted.Hosts)]);
         var authority = state.UserAuthority ?? UserIssuer.CreateAuthority(access.Now);
-        var (credentials, login) = UserIssuer.Issue(authority, spec.Name, wanted.Hosts, Managers(state), access.Now);
+        var managers = UserIssuer.ListManagers(state, access.Manager.Self);
+        var (credentials, login) = UserIssuer.Issue(authority, spec.Name, wanted.Hosts, managers, access.Now);
         await StoreLoginAsync(new CreateUser(ClusterAccess.NewId(), spec, login, authority) { At = access.Now }, request);
-        await request.ReplyAsync(credentials, 201);
+        await (spec.UsesOidc ? request.ReplyAsync(204) : request.ReplyAsync(credentials, 201));
     }
 
     private async Task UpdateAsync(ApiRequest request)
     {
         var (user, version, sent) = (Find(request).User, request.Number("version"), await request.StrictBodyAsync<UserSpec>());
+        sent = sent with { Oidc = sent.Oidc ?? user.Spec.Oidc, OidcGroup = sent.OidcGroup ?? user.Spec.OidcGroup };
         var spec = Normalize(sent.Role == UserRole.Deployer
             ? sent with { Constraints = sent.Constraints ?? user.Spec.Constraints, Quota = sent.Quota ?? user.Spec.Quota }
             : sent);
@@ -101,9 +106,10 @@ internal sealed class UserApi(ISwarmNode node, ClusterAccess access)
         var (state, stored) = (access.State, Find(request));
         var authority = state.UserAuthority ?? throw new ApiException(404, $"user {stored.User.Spec.Name} not found");
         var hosts = wanted.Hosts.Count > 0 ? wanted.Hosts : stored.Login.Hosts;
-        var (credentials, login) = UserIssuer.Issue(authority, stored.User.Spec.Name, hosts, Managers(state), access.Now);
+        var managers = UserIssuer.ListManagers(state, access.Manager.Self);
+        var (credentials, login) = UserIssuer.Issue(authority, stored.User.Spec.Name, hosts, managers, access.Now);
         await StoreLoginAsync(new RotateUser(stored.User.Id, login) { At = access.Now }, request);
-        await request.ReplyAsync(credentials);
+        await (stored.User.Spec.UsesOidc ? request.ReplyAsync(204) : request.ReplyAsync(credentials));
     }
 
     private async Task RemoveAsync(ApiRequest request)
@@ -118,11 +124,4 @@ internal sealed class UserApi(ISwarmNode node, ClusterAccess access)
         var outcome = await access.ProposeAsync(command, request);
         await node.WaitForUserPortAsync(outcome.Index, request.Stop);
     }
-
-    /// <summary>This manager comes first: it is known to run.</summary>
-    private List<(string Host, int Port)> Managers(ClusterState state) =>
-    [
-        .. state.NodeIndex.Managers.Values.OrderBy(node => node.Id != access.Manager.Self).Select(ManagerAddresses.ForUsers)
-            .OfType<(string Host, int Port)>(),
-    ];
 }

@@ -3,6 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.Users.State;
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Users;
 using Orchestrator.Shared.Security;
@@ -49,6 +50,13 @@ public static class UserIssuer
         var pin = UserToken.PinOf(server.ExportSubjectPublicKeyInfo());
         return new(pin, authority.CertificatePem, authority.KeyPem, server.ExportPkcs8PrivateKeyPem());
     }
+
+    /// <summary>The managers' addresses for users. This manager comes first: it is known to run.</summary>
+    internal static List<(string Host, int Port)> ListManagers(ClusterState state, NodeId self) =>
+    [
+        .. state.NodeIndex.Managers.Values.OrderBy(node => node.Id != self).Select(ManagerAddresses.ForUsers)
+            .OfType<(string Host, int Port)>(),
+    ];
 
     /// <param name="hosts">They replace the managers' addresses in the token, and get the first manager's port.</param>
     internal static (UserCredentials Credentials, UserLogin Login) Issue(

@@ -1,5 +1,7 @@
 using Orchestrator.Manager.Api;
+using Orchestrator.Manager.Oidc.State;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.Users.State;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model.Formats;
@@ -12,19 +14,24 @@ public sealed class UserLogouts(Func<ICluster> requireCluster, TimeProvider time
 {
     /// <summary>A session of a token that is no longer valid has ended too.</summary>
     public Task<bool> ContainsAsync(string token, DashboardSession session, CancellationToken stop) =>
-        CallAsync(async cluster => Find(await cluster.FreshAsync(stop), token)?.Login.HasEnded(session) != false);
+        CallAsync(async cluster => FindLoggedIn(await cluster.FreshAsync(stop), token, session) is null);
 
     public Task AddAsync(string token, DashboardSession session, CancellationToken stop) => CallAsync(async cluster =>
     {
-        var state = await cluster.FreshAsync(stop);
-        if (Find(state, token) is not { } stored || stored.Login.HasEnded(session))
+        if (FindLoggedIn(await cluster.FreshAsync(stop), token, session) is not { } caller)
             return false;
-        var outcome = await cluster.ProposeAsync(new LogOutUser(stored.User.Id, session) { At = time.GetUtcNow() }, stop);
+        Command logout = caller.Session is { } own
+            ? new EndSession(caller.Id, own.TokenHash) { At = time.GetUtcNow(), By = caller.CallerName }
+            : new LogOutUser(caller.Id, session) { At = time.GetUtcNow() };
+        var outcome = await cluster.ProposeAsync(logout, stop);
         return outcome.Refusal is { } refusal ? throw ClusterAccess.Refused(refusal) : true;
     });
 
-    private static StoredUser? Find(ClusterState state, string token) =>
-        UserAccess.FindUser(state, RegistryTokens.Hash(token), isToken: true) is { } user ? state.Users[user.Id] : null;
+    private static ClusterUser? FindLoggedIn(ClusterState state, string token, DashboardSession session)
+    {
+        var caller = UserAccess.FindUser(state, RegistryTokens.Hash(token), isToken: true);
+        return caller is null || state.Users[caller.Id].Login.HasEnded(session) ? null : caller;
+    }
 
     private async Task<bool> CallAsync(Func<ICluster, Task<bool>> call)
     {

@@ -109,7 +109,7 @@ internal static class PatternRights
         if (authors.Any(author => author != user.Name))
             return true;
         if (state.StackHistories.GetValueOrDefault(stack) is { Revisions: [_, ..] revisions })
-            return revisions.Any(revision => revision.Stamp.By != ClusterUser.CallerPrefix + user.Name);
+            return revisions.Any(revision => ClusterUser.FindName(revision.Stamp.By) != user.Name);
         return state.Secrets.Values.Concat<StoredPayload>(state.Configs.Values)
             .Any(payload => StackSteps.InStack(payload.Content.Labels, stack));
     }

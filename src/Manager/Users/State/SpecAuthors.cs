@@ -25,7 +25,8 @@ internal static class SpecAuthors
     }
 
     /// <param name="client">As <see cref="Manager.State.Commands.Command.By"/>.</param>
-    internal static UserSpec? FindDeployer(ClusterState state, string? client) => client is null ? null
-        : state.Users.Values.Where(stored => stored.User.CallerName == client && stored.User.Spec.Role == UserRole.Deployer)
-            .Select(stored => PatternRights.WithPreviews(stored.User.Spec, state)).FirstOrDefault();
+    internal static UserSpec? FindDeployer(ClusterState state, string? client) =>
+        ClusterUser.FindName(client) is { } name && state.UserNamed(name)?.User.Spec is { Role: UserRole.Deployer } deployer
+            ? PatternRights.WithPreviews(deployer, state)
+            : null;
 }

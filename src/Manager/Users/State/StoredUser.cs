@@ -1,4 +1,5 @@
 using Orchestrator.Manager.Users.State.Quotas;
+using Orchestrator.Shared.Model.Oidc;
 using Orchestrator.Shared.Model.Users;
 
 namespace Orchestrator.Manager.Users.State;
@@ -8,10 +9,23 @@ internal sealed record StoredUser(ClusterUser User, UserLogin Login)
 {
     /// <summary>The user's one-off commands that count against its quota; null: none.</summary>
     public IReadOnlyList<QuotaLease>? Leases { get; init; }
+
+    /// <summary>The user as a caller, once for each set of credentials that it has.</summary>
+    internal IEnumerable<ClusterUser> ListCallers() =>
+        Login.TokenHash.Length > 0 ? [User] : (Login.Sessions ?? []).Select(session => User with { Session = session });
+
+    /// <summary>The caller whose token or certificate has this hash; null if it is not this user's.</summary>
+    internal ClusterUser? FindCaller(string hash, bool isToken)
+    {
+        if ((isToken ? Login.TokenHash : Login.CertificateHash) == hash)
+            return User;
+        var session = Login.Sessions?.FirstOrDefault(one => (isToken ? one.TokenHash : one.CertificateHash) == hash);
+        return session is null ? null : User with { Session = session };
+    }
 }
 
 /// <summary>The cluster's record of one set of credentials.</summary>
-/// <param name="TokenHash">SHA-256 of the token's text, hex.</param>
+/// <param name="TokenHash">SHA-256 of the token's text, hex. Both hashes are empty for a user without lasting credentials.</param>
 /// <param name="CertificateHash">SHA-256 of the client's certificate, hex. Only this certificate is the user's.</param>
 internal sealed record UserLogin(string TokenHash, string CertificateHash)
 {
@@ -19,6 +33,9 @@ internal sealed record UserLogin(string TokenHash, string CertificateHash)
 
     /// <summary>The names at which the user reaches the managers. They become part of every manager's certificate.</summary>
     public IReadOnlyList<string> Hosts { get; init => field = value ?? []; } = [];
+
+    /// <summary>The logins through the provider. Those that have expired stay until the next one.</summary>
+    public IReadOnlyList<UserSession>? Sessions { get; init; }
 
     /// <summary>The ended sessions of this token that would have lasted longest, in the order of their ends.</summary>
     public IReadOnlyList<DashboardSession>? Logouts { get; init; }

@@ -15,9 +15,11 @@ internal static class UserRegistryTokens
 {
     internal static IEnumerable<RegistryToken> List(ClusterState state) =>
         from stored in state.Users.Values
-        from hash in Hashes(state, stored)
-        from right in Rights(state, stored.User.Spec)
-        select right with { Id = stored.User.CallerName, Hash = hash, ExpiresAt = stored.User.Spec.ExpiresAt };
+        let rights = Rights(state, stored.User.Spec).ToList()
+        from caller in stored.ListCallers()
+        from hash in Hashes(state, caller)
+        from right in rights
+        select right with { Id = caller.CallerName, Hash = hash, ExpiresAt = caller.ValidUntil };
 
     /// <summary>The right that a grant gives at the cluster's registry; null for any other grant.</summary>
     internal static RegistryToken? ReadGrant(RegistrySpec? registry, string grant) =>
@@ -33,12 +35,15 @@ internal static class UserRegistryTokens
     /// The user's password at the registry, which workers get to see. It changes with the user's token and does not lead to that token.
     /// The key is one that only managers have, because workers may know the token's hash.
     /// </summary>
-    internal static string Derive(ClusterState state, StoredUser user) => RegistryTokens.Write(HMACSHA256.HashData(
-        Encoding.UTF8.GetBytes(state.UserAuthority!.Key), Encoding.UTF8.GetBytes($"registry {user.Login.TokenHash}")).AsSpan(0, 24));
+    internal static string Derive(ClusterState state, ClusterUser caller) => RegistryTokens.Write(HMACSHA256.HashData(
+        Encoding.UTF8.GetBytes(state.UserAuthority!.Key), Encoding.UTF8.GetBytes($"registry {TokenHash(state, caller)}")).AsSpan(0, 24));
 
-    private static string[] Hashes(ClusterState state, StoredUser user) => state.Registry?.Spec?.Strict == true
-        ? [RegistryTokens.Hash(Derive(state, user))]
-        : [RegistryTokens.Hash(Derive(state, user)), user.Login.TokenHash];
+    private static string TokenHash(ClusterState state, ClusterUser caller) =>
+        caller.Session?.TokenHash ?? state.Users[caller.Id].Login.TokenHash;
+
+    private static string[] Hashes(ClusterState state, ClusterUser caller) => state.Registry?.Spec?.Strict == true
+        ? [RegistryTokens.Hash(Derive(state, caller))]
+        : [RegistryTokens.Hash(Derive(state, caller)), TokenHash(state, caller)];
 
     private static IEnumerable<RegistryToken> Rights(ClusterState state, UserSpec user) =>
         (user.Role == UserRole.Admin ? [ForPush("")] : user.Stacks.SelectMany(entry => ForStack(state, user, entry)))

@@ -1,3 +1,4 @@
+using Orchestrator.Manager.Oidc.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
@@ -91,7 +92,10 @@ internal static class UserSteps
 
     private static void Put(Draft draft, StoredUser? before, StoredUser next)
     {
-        next = next with { User = next.User with { Version = draft.Version, UpdatedAt = draft.At } };
+        next = next with
+        {
+            User = next.User with { Version = draft.Version, UpdatedAt = draft.At }, Login = SessionSteps.ReviseLogin(before, next),
+        };
         draft.Put(StoredKinds.Users, next);
         draft.RecordChange(before?.User, next.User);
     }

@@ -112,6 +112,12 @@ public static class ClusterCapabilities
         StoredProperties = ["Orch.Priority", "Task.Preempts", "Tasks[].Preempts", "Task.PreemptedBy", "Tasks[].PreemptedBy"],
     });
 
+    /// <summary>An older manager knows no sessions, and would drop the settings.</summary>
+    public static ClusterCapability SingleSignOn { get; } = Add(new("single sign-on", Release16, CapabilityScope.Managers)
+    {
+        StoredProperties = ["(kind=session-begin)", "(kind=session-end)", "Spec.Oidc", "Spec.OidcGroup", "Login.Sessions"],
+    });
+
     private static ClusterCapability Add(ClusterCapability capability)
     {
         Entries.Add(capability);

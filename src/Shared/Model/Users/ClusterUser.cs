@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Oidc;
 using Orchestrator.Shared.Model.Quotas;
 
 namespace Orchestrator.Shared.Model.Users;
@@ -22,7 +23,20 @@ public sealed record ClusterUser
     /// <summary>Filled in for API responses. Null: the user has no quota.</summary>
     public QuotaUse? QuotaUse { get; init; }
 
-    [JsonIgnore] public string CallerName => CallerPrefix + Spec.Name;
+    /// <summary>Set for a caller who has logged in through the provider.</summary>
+    [JsonIgnore] public UserSession? Session { get; init; }
+
+    /// <summary>The members of a group share a user, so their name also has the person: <c>user:dev/bob@shop.example</c>.</summary>
+    [JsonIgnore]
+    public string CallerName =>
+        Session is { Person: var person } && person != Spec.Oidc ? $"{CallerPrefix}{Spec.Name}/{person}" : CallerPrefix + Spec.Name;
+
+    /// <summary>The time from which the caller is refused; null: never.</summary>
+    [JsonIgnore] public DateTimeOffset? ValidUntil => new[] { Spec.ExpiresAt, Session?.Until }.Min();
+
+    /// <summary>The user's name in a <see cref="CallerName"/>; null for a client that is no user.</summary>
+    public static string? FindName(string? client) =>
+        client?.StartsWith(CallerPrefix, StringComparison.Ordinal) == true ? client[CallerPrefix.Length..].Split('/')[0] : null;
 }
 
 /// <summary>A user's latest call, exact to a minute.</summary>
@@ -50,6 +64,15 @@ public sealed record UserSpec
     /// <summary>From this time on, the user's credentials are refused. Null: never.</summary>
     public DateTimeOffset? ExpiresAt { get; init; }
 
+    /// <summary>The verified address of the person who logs in as this user. Absent in an update: unchanged. Empty: none.</summary>
+    public string? Oidc { get; init; }
+
+    /// <summary>The provider's group whose members log in as this user. Absent in an update: unchanged. Empty: none.</summary>
+    public string? OidcGroup { get; init; }
+
+    /// <summary>Such a user has only sessions. A lasting token would bypass the provider's second factor.</summary>
+    [JsonIgnore] public bool UsesOidc => Oidc is not null || OidcGroup is not null;
+
     /// <summary>Apply stores the refusals of an entry of release 0.11.0, so they need the words of that release.</summary>
     [JsonIgnore] public bool GetsReleasedTexts { get; init; }
 
@@ -70,6 +93,10 @@ public sealed record UserSpec
 
     /// <summary>A stack for an example in a message. A pattern is no name, so a placeholder stands for it.</summary>
     public string ChooseExampleStack() => Stacks.FirstOrDefault(entry => !StackPattern.IsPattern(entry), "STACK");
+
+    /// <summary>The refusal of a user whose time has passed.</summary>
+    public string ExplainExpired() =>
+        $"user {Name} expired at {ExpiresAt?.UtcDateTime:u}. An admin can extend it: orch user update {Name} --expires 90d";
 
     /// <summary>The refusal of an ordinary stack under a name that the user has only through a pattern.</summary>
     public string ExplainExpiry(string stack) => $"user {Name} may create stack {stack} only as a preview, which expires: add --expire 7d";

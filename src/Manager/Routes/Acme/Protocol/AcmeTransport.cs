@@ -1,8 +1,6 @@
 using System.Net.Http.Headers;
-using System.Security.Cryptography.X509Certificates;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http;
-using Orchestrator.Shared.Security;
 
 namespace Orchestrator.Manager.Routes.Acme.Protocol;
 
@@ -21,14 +19,8 @@ internal sealed class AcmeTransport(HttpMessageHandler handler, TimeProvider tim
     /// <param name="trustedRoots">PEM roots for the authority's HTTPS certificate; null: the host's.</param>
     internal static HttpMessageHandler Connect(string? trustedRoots)
     {
-        var sockets = HttpHandlers.Create();
+        var sockets = HttpHandlers.Create().Trusting(trustedRoots);
         sockets.ConnectTimeout = Timeout;
-        if (string.IsNullOrEmpty(trustedRoots))
-            return sockets;
-        var policy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
-        policy.CustomTrustStore.ImportFromPem(trustedRoots);
-        policy.ApplicationPolicy.Add(CertificateUsage.Server);
-        sockets.SslOptions.CertificateChainPolicy = policy;
         return sockets;
     }
 

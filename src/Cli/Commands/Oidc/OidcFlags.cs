@@ -1,0 +1,63 @@
+using System.CommandLine;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Oidc;
+using Orchestrator.Shared.Streams;
+
+namespace Orchestrator.Cli.Commands.Oidc;
+
+/// <summary>The flags of <c>swarm update</c> for single sign-on. A flag that is absent changes nothing.</summary>
+internal sealed class OidcFlags
+{
+    private const string Off = "none";
+
+    private readonly Option<string?> issuer = Flags.Text(
+        "--oidc-issuer", $"Let people log in through this OpenID Connect provider (single sign-on), or {Off}", "url");
+    private readonly Option<string?> client = Flags.Text("--oidc-client", "The cluster's client ID at the provider", "id");
+    private readonly Option<string?> secret = Flags.Text("--oidc-secret", $"Secret that holds the client secret, or {Off}", "secret");
+    private readonly Option<string?> roots = Flags.Text(
+        "--oidc-ca", $"Root certificates (PEM) to trust when connecting to the provider ({Off}: use the host's)", "file");
+
+    internal IEnumerable<Option> All => [issuer, client, secret, roots];
+
+    internal SwarmSpec Apply(Invocation call, SwarmSpec spec) => All.Any(call.Has) ? spec with { Oidc = Read(call, spec.Oidc) } : spec;
+
+    /// <summary>Follows the change of the cluster's spec.</summary>
+    internal async Task ReportAsync(Invocation call, CancellationToken stop)
+    {
+        if (All.Any(call.Has) && (await call.Client.GetAsync<Swarm>("/swarm", stop)).Spec is { Oidc: not null, Proxy: { } proxy })
+        {
+            await call.WarnAsync(
+            [
+                $"The client at the provider needs the redirect URI https://{proxy.DashboardAddress}{OidcConfig.CallbackPath}",
+                "Admit a person with \"orch user create NAME --role ROLE --oidc ADDRESS\", or a group with --oidc-group.",
+            ]);
+        }
+    }
+
+    private OidcConfig Read(Invocation call, OidcConfig? old)
+    {
+        var url = call.Get(issuer) ?? old?.Issuer
+            ?? throw new CommandException($"{All.First(call.Has).Name} needs a provider: add {issuer.Name} URL");
+        if (url.Length == 0)
+            throw new CommandException($"{issuer.Name} is empty: give a URL, or {Off} to end single sign-on");
+        if (url == Off && All.Count(call.Has) > 1)
+            throw new CommandException($"{issuer.Name} {Off} conflicts with the other --oidc-* options");
+        if (url == Off)
+            return new();
+
+        // Another provider must not be sent the secret of this one.
+        var kept = url == old?.Issuer ? old : new();
+        return new()
+        {
+            Issuer = url,
+            Client = call.Get(client) ?? kept.Client,
+            Secret = call.Get(secret) == Off ? null : call.Get(secret) ?? kept.Secret,
+            TrustedRoots = call.Get(roots) switch
+            {
+                null => kept.TrustedRoots,
+                Off => null,
+                var file => InputFile.ReadText(Path.GetFullPath(file, call.Shell.Folder)),
+            },
+        };
+    }
+}
