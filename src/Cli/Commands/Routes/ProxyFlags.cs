@@ -93,7 +93,7 @@ internal sealed class ProxyFlags
     {
         var route = (await call.Client.GetAsync<IReadOnlyList<RouteOverview>>("/orch/routes", stop))
             .First(one => one.Route is { Path: null, Port: null } && one.Route.Host == proxy.Dashboard);
-        await call.WarnAsync([$"The dashboard is at {route.Url}. Log in with a user's token.", .. route.Problems.Select(line => $"WARNING: {line}")]);
+        await call.WarnAsync([$"The dashboard is at {route.Url}", .. route.Problems.Select(line => $"WARNING: {line}")]);
     }
 
     private string? ReadRecords(Invocation call) => call.Get(records) == "off" ? "" : Change(call.Get(records));

@@ -269,7 +269,7 @@ public static partial class ProblemTypes
     });
 
     public static ProblemType DashboardWithoutUsers { get; } = Route(
-        "the dashboard needs a user's token to log in, and the cluster has no users", "run \"orch user create --role admin NAME\"", "");
+        "nobody can log in to the dashboard, because the cluster has no users", "run \"orch user create --role admin NAME\"", "");
 
     public static ProblemType RouteWithheld { get; } =
         Route("it is not served, because a label that may protect it is not understood", "", "file");

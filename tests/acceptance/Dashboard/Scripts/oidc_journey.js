@@ -74,11 +74,10 @@ async function logInByBrowser(name, flags = '', meanwhile = async () => {}) {
 
 step('the admin names the provider, a person and two groups', async () => {
     fs.writeFileSync(`${shots}/oidc.txt`, '');
-    browser = await launch(`--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE 192.168.200.*`);
+    browser = await launch('--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE 192.168.200.*');
     provider = await provide({ address: switchAddress, folder, secret: 'a+secret/=', redirectUri: `https://${host}/oidc/callback` });
     fs.writeFileSync(`${folder}/secret`, 'a+secret/=\n');
     await admin('secret create sso secret');
-    fs.writeFileSync(`${folder}/ca.pem`, await admin('route ca'));
     const settings = `swarm update --oidc-issuer ${provider.issuer} --oidc-client orch --oidc-secret sso`;
     await expect(orch('admin', `-H unix://${socket} ${settings} --dashboard ${host}`), 1, /--oidc-ca/);
     await expect(orch('admin', `-H unix://${socket} ${settings} --oidc-ca provider.pem`), 1, /--dashboard/);
@@ -87,8 +86,9 @@ step('the admin names the provider, a person and two groups', async () => {
     await admin('user create dev --role deployer --stack shop --oidc-group developers');
     await admin('user create support --role viewer --oidc-group support');
     ciToken = (await admin('user create ci --role viewer')).trim();
-    await eventually('the dashboard', async () =>
-        (await start('admin', 'curl', ['-fs', '--cacert', 'ca.pem', `https://${host}/oidc/provider`]).ended).code === 0, timeout);
+    fs.writeFileSync(`${folder}/ca.pem`, await admin('route ca'));
+    const patience = ['--retry', '30', '--retry-delay', '1', '--retry-all-errors'];
+    await expect(start('admin', 'curl', ['-fs', ...patience, '--cacert', 'ca.pem', `https://${host}/oidc/provider`]), 0, /192/);
 });
 
 step('a person logs in by address, and gets the page that was asked for', async () => {
@@ -105,7 +105,7 @@ step('an admin adds a person in the browser, and sees no token', async () => {
     await navigate(pages.ann, 'Users');
     await pages.ann.getByText('group developers').waitFor();
     await pages.ann.getByRole('button', { name: 'New user' }).click();
-    await pages.ann.getByLabel('Name').fill('lee');
+    await pages.ann.getByLabel('Name', { exact: true }).fill('lee');
     await pages.ann.getByLabel('a person’s address').fill('lee@shop.example');
     await picture(pages.ann, `${shots}/oidc-users.png`);
     await pages.ann.getByRole('button', { name: 'Create', exact: true }).click();
