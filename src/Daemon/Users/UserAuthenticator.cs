@@ -51,7 +51,7 @@ internal sealed class UserAuthenticator(
 
     /// <summary>The end of a refusal. The cluster forgets a session that has ended, so an unknown credential may be one.</summary>
     private static string AdviseLogin(ICluster cluster) => cluster.Current.Swarm?.Spec is { Oidc: not null, Proxy: { } proxy }
-        ? $". A login lasts {UserSession.Lifetime.TotalHours:0} hours: run \"orch user login {proxy.DashboardAddress}\""
+        ? $". Single sign-on lasts {UserSession.Lifetime.TotalHours:0} hours: run \"orch user login {proxy.DashboardAddress}\""
         : "";
 
     private static Task RefuseAsync(HttpContext http, int status, string message)

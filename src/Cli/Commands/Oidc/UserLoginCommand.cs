@@ -108,7 +108,7 @@ internal static class UserLoginCommand
 
         await call.Shell.Out.WriteLineAsync(
             $"{self.Oidc} is logged in as {user} ({self.Role.ToWireName()}) until {self.ExpiresAt?.UtcDateTime:u}.");
-        await call.Shell.Error.WriteLineAsync($"orch now uses the context \"{context}\". For docker: docker context use {context}");
+        await call.Shell.Out.WriteLineAsync($"orch now uses the context \"{context}\". For docker: docker context use {context}");
         await call.WarnAsync(
         [
             .. EngineAddress.HostVariables.Prepend(EngineAddress.TokenVariable).Append("DOCKER_CONTEXT")

@@ -35,9 +35,10 @@ function rights({ Role: initial = 'viewer', Stacks: stacks = [], Oidc: address =
         role === 'deployer' && h('div', { key: 'stacks' },
             field('Stacks', 'stacks', stacks.join(', '), { required: true, placeholder: 'shop, blog, pr-*' })),
         choice('Expires', 'expires', expiries, Object.keys(expiries)[0]),
-        (hasProvider || address || group) && h('div', { key: 'oidc' },
-            field('Single sign-on: a person’s address', 'oidc', address, { placeholder: 'ann@shop.example' }),
-            field('Or a group of the provider', 'group', group)),
+        (hasProvider || address || group) && [
+            h('div', { key: 'oidc' }, field('Single sign-on: a person’s address', 'oidc', address, { placeholder: 'ann@shop.example' })),
+            h('div', { key: 'group' }, field('Or a group of the provider', 'group', group)),
+        ],
     ];
 }
 

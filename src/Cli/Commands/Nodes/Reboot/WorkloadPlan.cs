@@ -26,7 +26,8 @@ internal static class WorkloadPlan
         var ready = ListReady(cluster);
         var services =
             from service in work.Services
-            where !service.Spec.Mode.IsJob && service.ServiceStatus is { } status && status.RunningTasks < status.DesiredTasks
+            let lacksReplicas = service.ServiceStatus is { } status && status.RunningTasks < status.DesiredTasks
+            where lacksReplicas && !service.Spec.Mode.IsJob
             let counts = $"{service.ServiceStatus!.RunningTasks} of {service.ServiceStatus.DesiredTasks}"
             orderby service.Spec.Name
             select new Shortfall(service.Spec.Name, $"the service {service.Spec.Name} has {counts} replicas ready");
@@ -57,7 +58,7 @@ internal static class WorkloadPlan
         ];
 
         bool Waits(ServiceTask task) => volumes[new(task.ServiceId, task.Slot)].ToList() is [_, ..] owned
-            ? !ready.Values.Any(other => other.Spec.Availability == NodeAvailability.Active && owned.TrueForAll(v => CanMove(v, other.Id)))
+            ? !ready.Values.Any(other => CanTakeAll(other, owned))
             : task.Spec.ContainerSpec?.Mounts.Any(HasLocalData) == true;
     }
 
@@ -67,6 +68,9 @@ internal static class WorkloadPlan
     /// <summary>A standby keeps the note of its own stop until its primary has brought its copy up to date.</summary>
     private static bool HasCurrentCopy(OwnedVolume volume, NodeId node) => !volume.KnownStops.Contains(new(node, node))
         && volume.Status.Standbys.Any(copy => copy.Node == node && copy.Epoch == volume.Epoch && copy.Error is null);
+
+    private static bool CanTakeAll(Node node, List<OwnedVolume> volumes) =>
+        node.Spec.Availability == NodeAvailability.Active && volumes.TrueForAll(volume => CanMove(volume, node.Id));
 
     private static bool CanMove(OwnedVolume volume, NodeId to) =>
         volume.Standbys.Contains(to) && !volume.UnfitStandbys.Contains(to) && HasCurrentCopy(volume, to);
