@@ -105,7 +105,7 @@ internal sealed class ImageStages(
 
         var assumed = new Dictionary<string, ServiceImage>(StringComparer.Ordinal);
         var deployed = withBuild.Count == 0 ? [] : await call.ServicesAsync(project.Filter, stop);
-        foreach (var spec in deployed.Select(service => service.Spec).Where(spec => spec.Labels.ContainsKey(StackSpec.BuildLabel)))
+        foreach (var spec in deployed.Select(service => service.Spec).Where(StackTagPlan.WasBuilt))
         {
             var name = spec.Labels.GetValueOrDefault(StackSpec.ImageLabel);
             if (withBuild.Exists(service => project.ImageOf(service) == name))

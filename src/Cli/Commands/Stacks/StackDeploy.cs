@@ -13,6 +13,7 @@ internal static class StackDeploy
         var data = Flags.Text("--data-from", "Restore the latest backups of this other stack into the stack's new volumes", "stack");
         var detach = Flags.Switch("--detach", "Exit immediately instead of waiting for the stack services to converge", "-d");
         var dryRun = Flags.Switch("--dry-run", "Show what the deploy would change, without changing anything");
+        var exitCode = Flags.Switch("--exit-code", "With --dry-run, exit with 2 if the deploy would change something");
         var expire = PreviewDeploy.ExpireFlag();
         var consent = new ConsentFlags();
         var only = Flags.List("--only", "Deploy only this service, and any migration that it needs", "list");
@@ -29,14 +30,16 @@ internal static class StackDeploy
         return new Command("deploy", "Deploy a new stack or update an existing stack").Also("up").WithAction(
             shell,
             [
-                consent.Accept, files.Files, data, detach, dryRun, files.EnvFiles, expire, consent.Force, only, files.Profiles, prune,
-                pull, quiet, resolve, auth, name,
+                consent.Accept, files.Files, data, detach, dryRun, files.EnvFiles, exitCode, expire, consent.Force, only, files.Profiles,
+                prune, pull, quiet, resolve, auth, name,
             ],
             async (call, stop) =>
         {
             var (began, prompt) = (shell.Time.GetTimestamp(), consent.Read(call));
             if (call.Has(only) && call.Get(prune))
                 throw new CommandException("conflicting options: --only cannot be used with --prune");
+            if (call.Get(exitCode) && !call.Get(dryRun))
+                throw new CommandException("--exit-code needs --dry-run");
             var tags = new TagOptions(FlagValues.OneOf(call, resolve, "always", "changed", "never") ?? "always") { Pulls = call.Get(pull) };
             if (tags is { Pulls: true, AsksRegistries: false })
                 throw new CommandException("conflicting options: --pull cannot be used with --resolve-image never");
@@ -48,7 +51,10 @@ internal static class StackDeploy
                 Detach = call.Get(detach), Only = call.Get(only) ?? [], DataFrom = ReadSource(call.Get(data)),
             };
             await PreviewDeploy.WriteChangesAsync(call, project.File, call.Get(quiet));
-            var terminal = new TerminalDeploy(call, options) { Prompt = prompt, Quiet = call.Get(quiet), Began = began };
+            var terminal = new TerminalDeploy(call, options)
+            {
+                Prompt = prompt, Quiet = call.Get(quiet), Began = began, ExitsOnChange = call.Get(exitCode),
+            };
             return await DeployPipeline.RunAsync(call, project, options, terminal, stop);
         });
     }

@@ -79,7 +79,7 @@ internal static class StackTagPlan
         policy == PullPolicy.Missing || (pinsImages && policy == PullPolicy.Unspecified);
 
     /// <summary>The label outlasts an update of the service to another image.</summary>
-    private static bool WasBuilt(ServiceSpec deployed) =>
+    internal static bool WasBuilt(ServiceSpec deployed) =>
         deployed.Labels.GetValueOrDefault(StackSpec.BuildLabel)?.Split('@') is [_, var digest]
         && deployed.TaskTemplate.ContainerSpec?.Image.EndsWith($"@{digest}", StringComparison.Ordinal) == true;
 

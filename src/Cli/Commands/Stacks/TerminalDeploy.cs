@@ -11,12 +11,17 @@ namespace Orchestrator.Cli.Commands.Stacks;
 /// <summary>A deploy in a terminal or a script. Its result is the exit code.</summary>
 internal sealed class TerminalDeploy(Invocation call, DeployOptions options) : IDeployFrontEnd<int>
 {
+    private const int WouldChangeCode = 2;
+
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
     public QuestionPrompt Prompt { get; init; } = new(call, isForced: false);
 
     /// <summary>Prints no progress.</summary>
     public bool Quiet { get; init; }
+
+    /// <summary>A dry run says with its exit code whether the deploy would change something.</summary>
+    public bool ExitsOnChange { get; init; }
 
     /// <summary>Replaces the time for which new tasks are watched.</summary>
     public TimeSpan? Monitor { get; init; }
@@ -45,8 +50,15 @@ internal sealed class TerminalDeploy(Invocation call, DeployOptions options) : I
         if (request.Builds.Count > 0)
             await call.WarnAsync([$"A dry run builds nothing: a deploy may also change the image of {string.Join(", ", request.Builds)}"]);
         await ShowAsync(new() { Lines = [.. PlanText.Describe(dryRun.Changes, dryRun.Plan, PlanText.DryRunHeading)] });
-        return 0;
+        return ExitsOnChange && WouldChange(dryRun) ? WouldChangeCode : 0;
     }
+
+    /// <summary>
+    /// Only an object that is created, updated or removed counts. A service that just runs again, as with <c>run: every-deploy</c>, would
+    /// make every stack differ from its file.
+    /// </summary>
+    private static bool WouldChange(StackDryRun dryRun) => dryRun.Changes.Select(change => change.Action)
+        .Concat(dryRun.Plan?.Changes.Select(change => change.Action) ?? []).Any(action => action != StackAction.Unchanged);
 
     private async Task<int> DeployAsync(DeployRequest request, CancellationToken stop)
     {
