@@ -6,6 +6,7 @@ using Orchestrator.Worker.Agent.Disks;
 using Orchestrator.Worker.Agent.Load;
 using Orchestrator.Worker.Agent.Tasks;
 using Orchestrator.Worker.Engine;
+using Orchestrator.Worker.Engine.Containers;
 using Orchestrator.Worker.Engine.Containers.Usage;
 using Orchestrator.Worker.Metrics;
 using Orchestrator.Worker.Volumes.Replication;
@@ -16,6 +17,17 @@ public sealed partial class WorkerHost
 {
     /// <summary>The counters of the tasks that run.</summary>
     public IReadOnlyDictionary<TaskId, TaskCounters> ReadTaskCounters() => Containers.Usage.ReadTaskCounters(static _ => true);
+
+    /// <summary>The services with a container on this host, also an ended one. Previews have no metrics.</summary>
+    public IReadOnlyDictionary<ServiceId, MeasuredService> ListMeasuredServices() => (
+        from container in Containers.Snapshots().Select(snapshot => snapshot.Container)
+        where TaskLabels.IsTask(container) && !TaskLabels.IsPreview(container)
+        let labels = container.Config.Labels
+        let stack = labels.GetValueOrDefault(StackSpec.NamespaceLabel, "")
+        select (
+            Id: new ServiceId(labels.GetValueOrDefault(TaskLabels.ServiceId, "")),
+            Names: new MeasuredService(stack, labels.GetValueOrDefault(TaskLabels.ServiceName, ""))))
+        .DistinctBy(service => service.Id).ToDictionary();
 
     public TaskIncidents Incidents { get; } = new();
 

@@ -207,7 +207,7 @@ public sealed class DaemonHost
         var monitor = new ConditionMonitor(worker.Conditions, membership, worker.OwnedVolumes, logs.Failures, options.DataRoot);
         var changes = new CancellationTokenSource(); // not disposed, because calls may outlive the listeners
         shutdown = changes.Token;
-        var (node, router, users) = Map(worker, proxy, membership, monitor, DispatcherRpc.Client(channel));
+        var (node, router, users, report) = Map(worker, proxy, membership, monitor, DispatcherRpc.Client(channel));
         await listeners.ListenClusterAsync(ClusterSocket, membership, stop);
         parts.Add("cluster node", node.DisposeAsync);
         parts.Add("changes in progress", async () => await changes.CancelAsync());
@@ -217,7 +217,7 @@ public sealed class DaemonHost
         await listeners.ListenApiAsync(api.ServeAsync, sockets, worker.Conditions, stop);
         await listeners.ListenMetricsAsync(router, stop);
         StartBackups(membership);
-        StartExport(new(worker, proxy, membership, router.Requests), worker.Conditions);
+        StartExport(report, worker.Conditions);
         StartLoop("clean-up", new CleanupLoop(worker, options.DataRoot, new ClusterImageSource(membership, log).AskAsync, time, log).RunAsync);
         DiskWriterLoops.Start(StartLoop, worker, options.DataRoot, time, log);
         StartLoop("conditions", token => monitor.RunAsync(time, log, token));
@@ -268,7 +268,7 @@ public sealed class DaemonHost
     /// that run the tasks.
     /// </summary>
     /// <param name="local">The dispatcher of this process's own manager.</param>
-    private (SwarmNode Node, ApiRouter Router, UserAuthenticator Users) Map(
+    private (SwarmNode Node, ApiRouter Router, UserAuthenticator Users, DaemonReport Report) Map(
         WorkerHost worker, ProxySupervisor proxy, NodeMembership membership, ConditionMonitor monitor, IDispatcher local)
     {
         var recorder = new CallRecorder(() => membership.Manager?.Cluster, time);
@@ -316,7 +316,7 @@ public sealed class DaemonHost
         new ProxyApi(proxy, time).Map(router);
         StackPathApi.MapNode(router, new(worker.Folders, worker.Volumes, options.DataRoot));
         new NetworkTraceApi(membership, worker.NetworkProbes, time).Map(router);
-        new UsageParts(worker, proxy, membership, options.DataRoot, new(time, log)).Start(router, StartLoop);
+        var usage = new UsageParts(worker, proxy, membership, options.DataRoot, new(time, log)).Start(router, StartLoop);
         var entries = new NodeEntryApi(worker, time);
         entries.Map(router);
         ImageLookupApi.MapNode(router, worker.Images);
@@ -360,8 +360,9 @@ public sealed class DaemonHost
         new ClusterPruneApi(node, () => membership.Engines, time).Map(router);
         new RouteTrafficApi(node, () => membership.Engines, time).Map(router);
         new RegistryNodesApi(membership, time).Map(router);
-        new MonitoringRoutes(new(worker, proxy, membership, router.Requests), membership).Map(router);
-        return (node, router, users);
+        var report = new DaemonReport(worker, proxy, membership, router.Requests, usage);
+        new MonitoringRoutes(report, membership).Map(router);
+        return (node, router, users, report);
     }
 
     private void StartWatchdog()

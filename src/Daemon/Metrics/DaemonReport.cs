@@ -1,5 +1,6 @@
 using Orchestrator.Daemon.Membership;
 using Orchestrator.Daemon.Routes;
+using Orchestrator.Daemon.Usage;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Metrics;
@@ -8,7 +9,8 @@ using Orchestrator.Worker;
 namespace Orchestrator.Daemon.Metrics;
 
 /// <summary>Reads the metrics of all parts of the daemon.</summary>
-internal sealed class DaemonReport(WorkerHost worker, ProxySupervisor proxy, NodeMembership membership, RequestCounts requests)
+internal sealed class DaemonReport(
+    WorkerHost worker, ProxySupervisor proxy, NodeMembership membership, RequestCounts requests, ServiceUsageMetrics usage)
 {
     internal async Task<MetricList> ReadAsync(CancellationToken stop)
     {
@@ -24,6 +26,7 @@ internal sealed class DaemonReport(WorkerHost worker, ProxySupervisor proxy, Nod
             metrics.Gauge("orch_node_certificate_expiry_timestamp_seconds",
                 "When this node's certificate expires, in seconds since the unix epoch",
                 member.Credentials.Current.Validity.Ends.ToUnixTimeSeconds());
+            usage.Write(metrics);
             member.Manager.Host?.WriteMetrics(metrics);
         }
 

@@ -11,7 +11,7 @@ namespace Orchestrator.Daemon.Usage;
 internal sealed class UsageParts(
     WorkerHost worker, ProxySupervisor proxy, NodeMembership membership, string dataRoot, LoopServices services)
 {
-    internal void Start(ApiRouter router, Action<string, Func<CancellationToken, Task>> startLoop)
+    internal ServiceUsageMetrics Start(ApiRouter router, Action<string, Func<CancellationToken, Task>> startLoop)
     {
         var counters = new UsageCounterReader(worker.ReadTaskCounters, dataRoot);
         var sampler = new UsageSampler(() => membership.Node is not null, counters.Read, services.Time);
@@ -22,5 +22,6 @@ internal sealed class UsageParts(
         var recorder = new HistoryRecorder(history, membership, new(sampler, worker.Incidents, proxy), services.Time);
         startLoop("history", token => recorder.RunAsync(services.Log, token));
         new UsageHistoryApi(membership, history, services.Time).Map(router);
+        return new(sampler, worker.ListMeasuredServices);
     }
 }

@@ -14,7 +14,10 @@ internal static class UsageSamplePlan
         var ticks = Math.Max(1, now.CpuTicks.Total - before.CpuTicks.Total);
         var busy = Math.Clamp(now.CpuTicks.Used - before.CpuTicks.Used, 0, ticks); // iowait may go backwards
         var elapsed = Math.Max(1, (now.At - before.At).TotalNanoseconds);
-        return new(now.At, new(capacity * busy / ticks, capacity), now.Memory, now.Disk, [.. now.Tasks.Select(ForTask)]);
+        return new(now.At, new(capacity * busy / ticks, capacity), now.Memory, now.Disk, [.. now.Tasks.Select(ForTask)])
+        {
+            Period = now.At - before.At,
+        };
 
         TaskSample ForTask(KeyValuePair<TaskId, TaskCounters> entry)
         {
