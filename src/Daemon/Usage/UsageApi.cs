@@ -59,7 +59,7 @@ internal sealed class UsageApi(NodeMembership membership, UsageSampler sampler, 
         var report = UsageReportPlan.ForCluster(reports, query.Step, IsVisible);
         await request.ReplyAsync(request.Deployer is null ? report : UsageReportPlan.WithoutHosts(report));
 
-        bool IsVisible(ServiceId service) => state.Services.ContainsKey(service) && request.Deployer?.OwnsService(service.Value) != false;
+        bool IsVisible(ServiceId service) => state.Services.ContainsKey(service) && request.Deployer?.SeesService(service.Value) != false;
     }
 
     private static Query ReadQuery(ApiRequest request) =>

@@ -53,16 +53,21 @@ internal sealed class ContainerGuard(ISwarmNode node)
 
     private Task ContainerAsync(ApiRequest request, ApiHandler inner, ApiForwardingRoute route, bool enters)
     {
-        if (request.IsRedacted && request.Flag("details"))
-            throw new ApiException(403, "a viewer gets no details of a log, because they may hold the values of variables");
         if (request.Deployer is not { } deployer)
-            return inner(request);
+            return WithoutDetailsAsync(request, inner);
         var manager = node.Manager ?? throw new ApiException(503, node.NoManagerReason);
         var naming = route.ShowsTasks ? TaskNaming.NotByTaskId : TaskNaming.Any;
-        var task = UserAccess.FindContainer(manager.Cluster.Current, deployer.Spec, request.Argument("id"), naming, enters);
-        var own = request.With("id", task);
-        return route.MakesExec ? CreateExecAsync(own, inner, deployer, manager.Self) : inner(own);
+        var (state, reference) = (manager.Cluster.Current, request.Argument("id"));
+        if (UserAccess.FindViewedContainer(state, deployer, reference, naming) is { } viewed)
+            return WithoutDetailsAsync(request.With("id", viewed), inner);
+        deployer.EndViewing();
+        var own = request.With("id", UserAccess.FindContainer(state, deployer.Spec, reference, naming, enters));
+        return route.MakesExec ? CreateExecAsync(own, inner, deployer, manager.Self) : WithoutDetailsAsync(own, inner);
     }
+
+    private static Task WithoutDetailsAsync(ApiRequest request, ApiHandler inner) => request.IsRedacted && request.Flag("details")
+        ? throw new ApiException(403, "a viewer gets no details of a log, because they may hold the values of variables")
+        : inner(request);
 
     /// <summary>The body is written again from what was checked, so the node that runs the exec cannot read it differently.</summary>
     private async Task CreateExecAsync(ApiRequest request, ApiHandler inner, ApiUser deployer, NodeId self)

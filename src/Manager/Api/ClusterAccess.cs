@@ -39,8 +39,12 @@ public sealed class ClusterAccess(ISwarmNode node, TimeProvider time)
     /// <summary>The newest state as the caller may see it, else 503. Routes that admit deployers read this one.</summary>
     internal ClusterState StateFor(ApiRequest request) => Restrict(State, request);
 
-    internal static ClusterState Restrict(ClusterState state, ApiRequest request) =>
-        request.Deployer is { } deployer ? DeployerView.Build(state, deployer.Spec) : state;
+    internal static ClusterState Restrict(ClusterState state, ApiRequest request) => request.Deployer switch
+    {
+        null => state,
+        { IsViewing: true } deployer => DeployerView.BuildWithViewed(state, deployer.Spec),
+        var deployer => DeployerView.Build(state, deployer.Spec),
+    };
 
     /// <summary>The newest state, or null when this node is not a manager.</summary>
     internal ClusterState? StateOrNone => node.Manager?.Cluster.Current;

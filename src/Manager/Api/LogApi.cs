@@ -121,8 +121,11 @@ internal sealed class LogApi(ClusterAccess access, LoggedTasks sent, TimeProvide
         };
     }
 
-    private Task RespondAsync(ApiRequest request, LogSelection selection) =>
-        new LogResponse(request, access.Manager, selection, sent, new(time, log)).WriteAsync();
+    private Task RespondAsync(ApiRequest request, LogSelection selection)
+    {
+        request.Deployer?.NarrowTo(selection.Service.Spec.Labels.GetValueOrDefault(StackSpec.NamespaceLabel));
+        return new LogResponse(request, access.Manager, selection, sent, new(time, log)).WriteAsync();
+    }
 }
 
 /// <summary>The logs that one request reads.</summary>

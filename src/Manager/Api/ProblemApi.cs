@@ -8,7 +8,6 @@ using Orchestrator.Shared.Masking;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Problems;
-using Orchestrator.Shared.Model.Users;
 
 namespace Orchestrator.Manager.Api;
 
@@ -26,7 +25,7 @@ internal sealed class ProblemApi(ISwarmNode node, ClusterAccess access, TimeProv
     /// </summary>
     internal static List<ClusterProblem> Visible(IEnumerable<ClusterProblem> problems, ApiRequest request) => ProblemEffects.Describe(
         request.Deployer is { } deployer
-            ? ListForDeployer(problems, deployer.Spec, request.IsRedacted)
+            ? ListForDeployer(problems, deployer.Sees, request.IsRedactedFor)
             : [.. problems.Select(problem => request.IsRedacted ? Confidential.Redact(problem) : problem)]);
 
     /// <summary>The problems that the volumes' own responses have, by the volume's name.</summary>
@@ -37,7 +36,7 @@ internal sealed class ProblemApi(ISwarmNode node, ClusterAccess access, TimeProv
 
     /// <summary>The verdict as the caller may see it, with its problem's texts.</summary>
     internal static ServiceVerdict? Shown(ServiceVerdict? verdict, ApiRequest request) => verdict is { Problem: { } problem }
-        ? verdict with { Problem = (request.IsRedacted ? Confidential.Redact(problem) : problem).Rendered() }
+        ? verdict with { Problem = (request.IsRedactedFor(problem.Stack) ? Confidential.Redact(problem) : problem).Rendered() }
         : verdict;
 
     internal void Map(ApiRouter router, ClusterRoutes routes)
@@ -47,20 +46,19 @@ internal sealed class ProblemApi(ISwarmNode node, ClusterAccess access, TimeProv
         routes.Map("POST", "/orch/problems/silence", Permission.Admin, SilenceAsync);
     }
 
-    internal static List<ClusterProblem> ListForDeployer(IEnumerable<ClusterProblem> problems, UserSpec deployer, bool isRedacted)
+    internal static List<ClusterProblem> ListForDeployer(
+        IEnumerable<ClusterProblem> problems, Func<string?, bool> seesStack, Func<string?, bool> isRedacted)
     {
         var all = problems.ToList();
-        var own = all.FindAll(IsOwn);
+        var seen = all.FindAll(problem => seesStack(problem.Stack));
         return [.. all.Select(Show).OfType<ClusterProblem>()];
-
-        bool IsOwn(ClusterProblem problem) => problem.Stack is { } stack && deployer.HasStack(stack);
 
         ClusterProblem? Show(ClusterProblem problem) => problem switch
         {
-            { Code: nameof(ProblemTypes.NodeFailedOver) } => FailoverProblems.Narrow(problem, own),
+            { Code: nameof(ProblemTypes.NodeFailedOver) } => FailoverProblems.Narrow(problem, seen),
             { Kind: ProblemSubject.Cluster or ProblemSubject.Node } => Confidential.Redact(WithoutVolume(problem)),
-            _ when !IsOwn(problem) => null,
-            _ => isRedacted ? Confidential.Redact(problem) : problem,
+            _ when !seesStack(problem.Stack) => null,
+            _ => isRedacted(problem.Stack) ? Confidential.Redact(problem) : problem,
         };
     }
 

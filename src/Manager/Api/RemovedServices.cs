@@ -12,7 +12,7 @@ internal static class RemovedServices
 {
     /// <summary>Finds the last removed service with this id or name, or returns null.</summary>
     internal static Service? Find(ClusterState state, ApiRequest request, string reference) => state.StackHistories.Keys
-        .Where(stack => request.Deployer?.Spec.HasStack(stack) != false).SelectMany(stack => List(state, stack))
+        .Where(stack => request.Deployer?.Sees(stack) != false).SelectMany(stack => List(state, stack))
         .LastOrDefault(service => (service.Id.Value == reference || service.Spec.Name == reference)
             && state.Services.GetValueOrDefault(service.Id) is not { PendingDelete: false });
 
@@ -20,10 +20,11 @@ internal static class RemovedServices
     private static IEnumerable<Service> List(ClusterState state, string stack)
     {
         var (history, deploy) = (state.StackHistories[stack], state.Deploys.GetValueOrDefault(stack));
+        var labels = new Dictionary<string, string>(StringComparer.Ordinal) { [StackSpec.NamespaceLabel] = stack };
         var ofDeploys =
             from status in deploy?.Earlier.Reverse().Append(deploy.Status) ?? []
             from member in status.Steps.Where(step => step is { IsEarly: true, StartedAt: not null }).SelectMany(step => step.Services)
-            select new Service { Id = member.Id, Spec = new() { Name = member.Name }, PendingDelete = true };
+            select new Service { Id = member.Id, Spec = new() { Name = member.Name, Labels = labels }, PendingDelete = true };
         var ofVersions =
             from item in history.Base.Concat(history.Revisions.SelectMany(revision => revision.Changes))
             where item.Service is not null

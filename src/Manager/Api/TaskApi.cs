@@ -60,7 +60,7 @@ internal sealed class TaskApi(ClusterAccess access, LoggedTasks logged)
     {
         var (state, id) = (access.StateFor(request), request.Argument("id"));
         var task = !state.Tasks.ContainsKey(new(id)) && logged.Find(id) is { } deleted
-            && request.Deployer?.OwnsService(deleted.ServiceId.Value) != false
+            && request.Deployer?.SeesService(deleted.ServiceId.Value) != false
                 ? deleted
                 : ClusterLookup.Task(state, id);
         return request.ReplyAsync(Shown(state, new NextAttempts(state).Annotate(task)));

@@ -33,7 +33,7 @@ internal sealed class WhatIfApi(ClusterAccess access, PlanGate gate, TimeProvide
 
     /// <summary>The services that the caller may see, by their names. Null stands for a volume that no service uses.</summary>
     private static Func<string?, bool> Visibility(ApiRequest request, ClusterState state) => request.Deployer is { } deployer
-        ? name => name is not null && state.ServiceIndex.Named(name) is { } service && deployer.Spec.Owns(service.Spec.Labels)
+        ? name => name is not null && state.ServiceIndex.Named(name) is { } service && deployer.SeesService(service.Id.Value)
         : _ => true;
 
     private static List<WhatIfFinding> Select(IEnumerable<WhatIfFinding> findings, Func<string?, bool> isVisible) =>

@@ -50,6 +50,12 @@ public sealed class ApiRequest(HttpContext http, IReadOnlyDictionary<string, str
     /// <summary>Whether the response hides what is <see cref="Confidential"/>.</summary>
     public bool IsRedacted => ResponseJson.IsRedacted(Http);
 
+    /// <summary>The same for a text about one stack, in a response that may be about several.</summary>
+    public bool IsRedactedFor(string? stack) =>
+        Deployer is { IsViewing: true } deployer && deployer.Spec.HasStack(stack ?? "")
+            ? Http.Request.Headers.ContainsKey(RedactHeader)
+            : IsRedacted;
+
     /// <summary>Whether the response has stored values to hide, so that another node's bytes cannot be passed on.</summary>
     public bool IsMasked => ResponseJson.FindMask(Http) is { IsEmpty: false };
 
@@ -172,7 +178,7 @@ public sealed class ApiRequest(HttpContext http, IReadOnlyDictionary<string, str
     /// <summary>Responds with a JSON body, in the form that clients of the call's version expect.</summary>
     public async Task ReplyAsync<T>(T value, int status = StatusCodes.Status200OK)
     {
-        var body = ResponseJson.Write(value, Version, ResponseJson.FindMask(Http));
+        var body = ResponseJson.For<T>(Http, Version).Write(value);
         Http.Response.StatusCode = status;
         Http.Response.ContentType = "application/json";
         Http.Response.ContentLength = body.Length;
@@ -209,7 +215,7 @@ public sealed class ApiRequest(HttpContext http, IReadOnlyDictionary<string, str
         await Http.Response.BodyWriter.FlushAsync(Stop);
         return new(Http.Response.BodyWriter, framing, Flag("timestamps"))
         {
-            Masked = Http.Features.Get<MaskFeature>() is { } mask ? new(mask.Current, query) : null,
+            Masked = IsRedacted && Http.Features.Get<MaskFeature>() is { } mask ? new(mask.Current, query) : null,
         };
     }
 

@@ -153,12 +153,19 @@ public sealed class ApiRouter(string serverVersion, TimeProvider time, ILogger<A
             await (Audit?.RunAsync(request, route, () => ServeAsync(http, HandleAsync)) ?? HandleAsync());
             return;
 
-            Task HandleAsync()
+            async Task HandleAsync()
             {
                 request.User?.Admit(route);
                 if (request.IsRedacted)
-                    http.Features.Set(new MaskFeature(() => Mask(request.User?.Spec)));
-                return route.Handler(request);
+                    http.Features.Set(new MaskFeature(Mask, request.User));
+                try
+                {
+                    await route.Handler(request);
+                }
+                catch (ApiException error) when (request.User?.ExplainViewed(error, route, request) is { } reason)
+                {
+                    throw new ApiException(403, reason, inner: error);
+                }
             }
         }
 

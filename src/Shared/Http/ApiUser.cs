@@ -10,6 +10,8 @@ namespace Orchestrator.Shared.Http;
 /// </summary>
 public sealed class ApiUser(ClusterUser user)
 {
+    private bool isAllRedacted = true;
+
     public ClusterUser User => user;
 
     public UserSpec Spec => user.Spec;
@@ -26,8 +28,17 @@ public sealed class ApiUser(ClusterUser user)
     /// <summary>Returns the refusal for a preview that has a name of the deployer's, but is not its own; null for any other.</summary>
     public Func<string, string?>? ExplainStack { get; init; }
 
+    /// <summary>Null unless the user is a deployer with a grant to view other stacks.</summary>
+    public IViewGrants? Views { get; init; }
+
+    /// <summary>
+    /// Whether this call also reads the stacks that the deployer may view. Only a route that reads does, and its response is then redacted
+    /// as a viewer's, except for the deployer's own objects. So no handler can change or reveal a viewed stack.
+    /// </summary>
+    public bool IsViewing { get; private set; }
+
     /// <summary>Whether the response hides confidential values (<see cref="Confidential"/>).</summary>
-    public bool IsRedacted { get; private set; } = true;
+    public bool IsRedacted => isAllRedacted || IsViewing;
 
     /// <summary>A role has only the permissions that are listed for it.</summary>
     public static bool Has(UserRole role, Permission permission) => role switch
@@ -39,14 +50,29 @@ public sealed class ApiUser(ClusterUser user)
         _ => false,
     };
 
-    /// <exception cref="ApiException">403: the stack is not one of the user's.</exception>
+    /// <summary>Whether this call of a deployer finds the stack's objects.</summary>
+    public bool Sees(string? stack) => stack is not null && (Spec.HasStack(stack) || (IsViewing && UserGrants.Views(Spec, stack)));
+
+    /// <summary>The same for the service with this id.</summary>
+    public bool SeesService(string id) => OwnsService(id) || (IsViewing && Sees(Views!.FindStackOfService(id)));
+
+    /// <summary>From now on, the call finds only the deployer's own objects, and gets them as they are.</summary>
+    public void EndViewing() => IsViewing = false;
+
+    /// <summary>For a call about one stack. A log or a history does not say whose it is, so it stays redacted without this.</summary>
+    public void NarrowTo(string? stack) => IsViewing &= stack is null || !Spec.HasStack(stack);
+
+    /// <summary>Narrows the call to the stack that it names.</summary>
+    /// <exception cref="ApiException">403: the call does not find the stack.</exception>
     public void DemandStack(string name)
     {
-        if (!Spec.HasStack(name))
+        if (!Sees(name))
         {
             var reason = Spec.ExplainPattern(name) is [_, ..] text ? text : $", only {string.Join(", ", Spec.Stacks)}";
             throw new ApiException(403, ExplainStack?.Invoke(name) ?? $"user {Spec.Name} may not use stack {name}{reason}");
         }
+
+        NarrowTo(name);
     }
 
     /// <exception cref="ApiException">403: one of the refusals is not null.</exception>
@@ -76,6 +102,18 @@ public sealed class ApiUser(ClusterUser user)
         }
 
         // A deployer gets its own specs unchanged, because an update sends them back.
-        IsRedacted = Spec.Role == UserRole.Viewer || (Spec.Role == UserRole.Deployer && route.Permission == Permission.Basic);
+        isAllRedacted = Spec.Role == UserRole.Viewer || (Spec.Role == UserRole.Deployer && route.Permission == Permission.Basic);
+        IsViewing = Views is not null && route.Permission == Permission.ReadStack;
+    }
+
+    /// <summary>
+    /// Only a route that reads finds a viewed object, so the others would call it missing or foreign. This names the true reason instead.
+    /// </summary>
+    /// <returns>Null if the error stays.</returns>
+    internal string? ExplainViewed(ApiException error, ApiRoute route, ApiRequest request)
+    {
+        var at = Array.FindIndex(route.Template, part => part[0] == '{');
+        var isRefusal = error.Status is 403 or 404 && route.Permission is Permission.Deploy or Permission.Exec;
+        return isRefusal && at > 0 ? Views?.RefuseChange(route.Template[at - 1], request.Argument(route.Template[at][1..^1])) : null;
     }
 }

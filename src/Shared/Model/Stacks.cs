@@ -135,6 +135,9 @@ public sealed record StackSummary
 
     /// <summary>Set while a preview is being removed with its data.</summary>
     public PreviewRemoval? Removal { get; init; }
+
+    /// <summary>True if the caller is a deployer that may only view the stack; else null.</summary>
+    public bool? IsViewOnly { get; init; }
 }
 
 /// <summary>The state of a preview's removal.</summary>

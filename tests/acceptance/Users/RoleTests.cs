@@ -17,6 +17,7 @@ public sealed class RoleTests
         await OtherStackIsRefusedAsync(users);
         await ViewerSeesNoValuesAsync(users);
         await DashboardKeepsTheRoleAsync(users);
+        await GrantShowsAnotherStackAsToAViewerAsync(users);
         await users.Admin.ShowsAsync("events --audit", @"container exec shop_web\.1 \(address=[0-9.]+, by=user:ci[^\n]*shop_web\.1\.\w{25}");
         await users.Admin.ShowsAsync("events --audit", "refuse DELETE [^ ]*/services/bank_web");
         await users.Admin.ShowsAsync("user ls", "ago from [0-9.]+");
@@ -124,6 +125,24 @@ public sealed class RoleTests
         await browser.ShowsAsync($"{Address}/own/session", "\"Role\":\"viewer\"");
         await browser.ShowsAsync($"{Address}/own/stacks/bank/file", @"\(hidden\)");
         await browser.ShowsAsync($"-X DELETE {Address}/api/services/bank_web", "is a viewer");
+    }
+
+    private static async Task GrantShowsAnotherStackAsToAViewerAsync(UserClients users)
+    {
+        await users.Admin.RunAsync("user update ci --grant-add view:bank");
+        await users.Docker.ShowsAsync("inspect bank_web.1", @"PASSWORD=\(hidden\)");
+        await users.Docker.ShowsAsync("inspect shop_web.1", "PASSWORD=hunter2");
+        await users.Docker.ShowsAsync("service logs bank_web", @"\| up");
+        await users.Docker.RefusedAsync("exec bank_web.1 true", "may only view stack bank");
+        await users.Deployer.RefusedAsync("cp bank_web.1:/run/secrets/key copy", "may only view stack bank");
+        await users.Deployer.RefusedAsync("stack deploy -c stack.yml bank", "may only view stack bank");
+
+        // The deployer's own stack has the same password.
+        var token = await users.Admin.RunAsync("user create dev --role deployer --stack other --grant view:bank");
+        var everything = await users.ReadEverythingAsync(token);
+        Assert.Contains("banker", everything, StringComparison.Ordinal);
+        Assert.DoesNotMatch("hunter2|aHVudGVyM|shop_web", everything);
+        await users.Admin.RunAsync("user rm dev");
     }
 
     private static async Task RemovalEndsAllAccessAsync(UserClients users)

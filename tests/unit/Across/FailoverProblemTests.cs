@@ -227,7 +227,7 @@ public sealed class FailoverProblemTests
         var (state, now) = (scene.Scene.State, scene.Scene.Now);
         var all = ProblemEffects.Link(state, FailoverProblems.AddTo(state, losses, now), now);
 
-        var seen = ProblemEffects.Describe(ProblemApi.ListForDeployer(all, new() { Name = "ci", Stacks = [stack] }, isRedacted: false));
+        var seen = ProblemEffects.Describe(ProblemApi.ListForDeployer(all, name => name == stack, isRedacted: _ => false));
 
         Assert.Equal(
             end is null ? [] : [$"the writes between {losses[0].Argument("from")} and {losses[1].Argument("until")} {end}"],

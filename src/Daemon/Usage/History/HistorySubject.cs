@@ -27,7 +27,7 @@ internal sealed record HistorySubject(string Kind, string Name, IReadOnlyList<Se
             : throw new ApiException(
                 StatusCodes.Status400BadRequest, $"name 1 to {MaxKeys / 2} subjects with the query parameters 'service', 'route' and 'node'");
 
-        bool IsVisible(ServiceId id) => request.Deployer?.OwnsService(id.Value) != false;
+        bool IsVisible(ServiceId id) => request.Deployer?.SeesService(id.Value) != false;
 
         HistorySubject ForService(string name) => HistoryLookup.FindService(state, name) is { } service && IsVisible(service.Id)
             ? new(ProblemSubject.Service, name, [SeriesKey.ForUsage(service.Id), SeriesKey.ForRequests(service.Id)], [service.Id.Value])

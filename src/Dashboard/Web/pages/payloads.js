@@ -66,7 +66,8 @@ const columns = (kind, view, page) => [
             && h('pre.content', { tabindex: 0, role: 'region', 'aria-label': `Content of ${one.Spec.Name}` }, contentOf(one))),
     },
     { name: 'Used by', by: one => -usersOf(kind, one).length, show: one => users(usersOf(kind, one)) },
-    kind.noun === 'config' && !isRedacted() && { name: 'Size', class: 'end', by: bytesOf, show: one => size(bytesOf(one)) },
+    kind.noun === 'config' && !isRedacted()
+        && { name: 'Size', class: 'end', by: bytesOf, show: one => one.Spec.Data && size(bytesOf(one)) },
     { name: 'Stack', by: one => stackOf(one.Spec.Labels), show: one => stackLink(stackOf(one.Spec.Labels)) },
     { name: 'Created', by: one => one.CreatedAt, show: one => time(one.CreatedAt) },
     { name: 'Actions', isPlain: true, class: 'end', show: one => actions(kind, view, page, one) },
@@ -80,7 +81,7 @@ function actions(kind, view, page, one) {
         view.refresh();
     };
     return h('div.actions',
-        kind.noun === 'config' && !isRedacted()
+        one.Spec.Data
             && h('button', { 'aria-expanded': String(isShown), onclick: toggle }, isShown ? 'Hide' : 'Show'),
         mayDeploy(stackOf(labels)) && [
             h('button', { 'aria-label': `Replace ${name}`, onclick: () => replaceData(kind.noun, name) }, 'Replace'),

@@ -43,7 +43,7 @@ internal sealed class DeployApi(ClusterAccess access)
     private IReadOnlyList<ClusterOperation> ListOperations(ApiRequest request) =>
     [
         .. access.Manager.Problems.ListOperations().Where(operation => request.Deployer is not { } deployer
-            || operation.Kind is OperationKind.Shutdown or OperationKind.Upgrade || deployer.Spec.HasStack(operation.Stack ?? "")),
+            || operation.Kind is OperationKind.Shutdown or OperationKind.Upgrade || deployer.Sees(operation.Stack)),
     ];
 
     private static List<DeployedService> WithVersions(ClusterState state, StoredDeploy deploy)

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.Deploys.Changes;
+using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.Deploys.State.Versions;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.History;
@@ -35,7 +36,9 @@ internal sealed class HistoryApi(ClusterAccess access)
     private ServiceHistory ReadService(ApiRequest request)
     {
         var state = access.StateFor(request);
-        return ServiceHistory.Read(state, ClusterLookup.Service(state, request.Argument("id")));
+        var service = ClusterLookup.Service(state, request.Argument("id"));
+        request.Deployer?.NarrowTo(StackNames.FromLabels(service.Spec.Labels));
+        return ServiceHistory.Read(state, service);
     }
 
     private StackHistory ReadStack(ApiRequest request)

@@ -101,7 +101,11 @@ internal sealed class StackApi(ClusterAccess access)
         all.Where(p => Stack(p.Content.Labels) == name);
 
     private IReadOnlyList<StackSummary> List(ApiRequest request) =>
-        [.. List(access.State).Where(stack => request.Deployer?.Spec.HasStack(stack.Name) != false)];
+    [
+        .. from stack in List(access.State)
+           where request.Deployer?.Sees(stack.Name) != false
+           select request.Deployer?.Spec.HasStack(stack.Name) == false ? stack with { IsViewOnly = true } : stack,
+    ];
 
     /// <summary>A removal that would be refused stops nothing.</summary>
     private async Task<IReadOnlyList<string>> StopDependentsAsync(ApiRequest request, RemoveStack remove)

@@ -31,7 +31,7 @@ internal static class RouteOverviews
             state, nodes, c => c.Type == ConditionTypes.ProxyFailing && c.Subject == ProxySubjects.ForPort(config, port), isRedacted));
         return
         [
-            .. state.RouteIndex.ByService.Values.Where(service => request.Deployer?.OwnsService(service.Id.Value) ?? true)
+            .. state.RouteIndex.ByService.Values.Where(service => request.Deployer?.SeesService(service.Id.Value) ?? true)
                 .SelectMany(service => RouteProblems.Describe(state, service, int.MaxValue), Row)
                 .OrderBy(row => row.Route.Host, StringComparer.Ordinal).ThenBy(row => row.Route.PathOrPort(), StringComparer.Ordinal),
         ];
@@ -39,7 +39,8 @@ internal static class RouteOverviews
         RouteOverview Row(RoutedService service, RouteState found)
         {
             var isIdle = found.Forwards && state.Services.GetValueOrDefault(service.Id)?.AutoscaleStatus is { Replicas: 0 };
-            var labels = request.IsRedacted && service.Problems.Count > 0
+            var stack = state.Services.GetValueOrDefault(service.Id)?.Spec.Labels.GetValueOrDefault(StackSpec.NamespaceLabel);
+            var labels = request.IsRedactedFor(stack) && service.Problems.Count > 0
                 ? [$"a label is not understood: {Confidential.Hidden}"]
                 : service.Problems;
             var deniedOn = denying[ProxyPorts.FindPort(config, found.Route)]

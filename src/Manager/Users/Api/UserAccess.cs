@@ -31,11 +31,14 @@ public static class UserAccess
         DeployerScope? cached = null;
         if (user.Spec.HasPatterns)
             user = user with { Spec = PatternRights.WithUnusedNames(user.Spec, current) };
+        var views = user.Spec.Role == UserRole.Deployer && UserGrants.ViewsAny(user.Spec) ? new ViewGrants(Scope) : null;
         return new(user)
         {
+            Views = views,
             OwnsService = id => Scope().OwnsService(new(id)),
             RefuseImageUse = image => ImagePolicy.RefuseUse(Scope(), image, listImageNames?.Invoke(image)),
-            RefuseImageName = image => ImagePolicy.RefuseName(Scope(), image),
+            RefuseImageName = image =>
+                ImagePolicy.RefuseName(Scope(), image) is { } refusal ? views?.RefuseChange("images", image) ?? refusal : null,
             ExplainStack = stack =>
                 LifetimeRights.RefuseSuspended(current(), user.Spec, stack) ?? PatternRights.RefusePreview(current(), user.Spec, stack),
         };
@@ -54,7 +57,16 @@ public static class UserAccess
 
     /// <summary>Whether the caller may get data about the service with this name; null: about no service.</summary>
     public static bool MaySee(ApiRequest request, ClusterState state, string? service) => request.Deployer is not { } deployer
-        || (state.ServiceIndex.Named(service ?? "") is { } found && deployer.Spec.Owns(found.Spec.Labels));
+        || (state.ServiceIndex.Named(service ?? "") is { } found && deployer.SeesService(found.Id.Value));
+
+    /// <summary>The full name of the task that a reference to a container means, if it is a viewed stack's; else null.</summary>
+    public static string? FindViewedContainer(ClusterState state, ApiUser deployer, string reference, TaskNaming naming)
+    {
+        if (!deployer.IsViewing)
+            return null;
+        var task = TaskContainers.TryFind(DeployerView.BuildWithViewed(state, deployer.Spec), reference, naming);
+        return task is null || deployer.OwnsService(task.ServiceId.Value) ? null : TaskText.Name(task);
+    }
 
     /// <summary>The full name of the deployer's task that a reference to a container means. That name never means another task.</summary>
     /// <param name="enters">The deployer wants the container's programs or files, and so gets all that the container can reach.</param>

@@ -31,6 +31,14 @@ internal sealed class DeployerScope(ClusterState state, UserSpec deployer)
 
     internal bool OwnsService(ServiceId id) => state.Services.GetValueOrDefault(id) is { } service && user.Owns(service.Spec.Labels);
 
+    /// <summary>Whether the network is the user's own, or one that it was granted.</summary>
+    internal bool HasNetwork(Network network) =>
+        network.Ingress || user.Owns(network.Labels) || UserGrants.Allow(user, $"{UserGrants.Network}:{network.Name}");
+
+    /// <summary>The same for a secret or a config.</summary>
+    internal bool HasPayload(StoredPayload payload) =>
+        user.Owns(payload.Content.Labels) || UserGrants.Allow(user, $"{payload.Noun}:{payload.Content.Name}");
+
     /// <summary>Such a secret belongs to the backups, whichever stack's label it has.</summary>
     internal bool OpensBackups(StoredPayload payload) => !IsInApply && payload is Secret && BackupSecrets.Contains(payload.Content.Name);
 

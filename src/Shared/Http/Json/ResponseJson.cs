@@ -3,6 +3,7 @@ using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using System.Text;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 using Orchestrator.Shared.Masking;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Json.Contracts;
@@ -26,8 +27,11 @@ public static class ResponseJson
         ModelJson.Context.Write(Contract(typeof(T), version, mask), value);
 
     /// <summary>The contract of a response for the caller's version and role.</summary>
-    internal static JsonType<T> For<T>(HttpContext http, ApiVersion version) =>
-        new(ModelJson.Context, Contract(typeof(T), version, FindMask(http)));
+    internal static JsonType<T> For<T>(HttpContext http, ApiVersion version) => new(
+        ModelJson.Context,
+        http.Features.Get<ApiUser>() is { IsViewing: true, Views: { } views }
+            ? ModelJson.Contract(typeof(T), FindViewingContext(http, version, views))
+            : Contract(typeof(T), version, FindMask(http)));
 
     /// <summary>Null unless the response is redacted.</summary>
     internal static ValueMask? FindMask(HttpContext http) =>
@@ -43,10 +47,23 @@ public static class ResponseJson
         return ModelJson.Contract(type, known.GetOrAdd(next, static (_, call) => CreateContext(call.version, call.mask), (version, mask)));
     }
 
-    private static JsonContext CreateContext(ApiVersion version, ValueMask? mask) =>
+    /// <summary>A viewer's contracts, which leave the deployer's own objects to the contracts that it has without grants to view.</summary>
+    private static JsonContext FindViewingContext(HttpContext http, ApiVersion version, IViewGrants views)
+    {
+        var masks = http.Features.GetRequiredFeature<MaskFeature>();
+        var mask = masks.Current();
+        if (masks.Viewing is { } known && ReferenceEquals(known.Mask, mask))
+            return known.Context;
+        var ofOwn = http.Request.Headers.ContainsKey(ApiRequest.RedactHeader) ? masks.OfOwnObjects() : null;
+        var context = CreateContext(version, mask, value => views.IsOwn(value) ? Contract(value.GetType(), version, ofOwn) : null);
+        masks.Viewing = (mask, context);
+        return context;
+    }
+
+    private static JsonContext CreateContext(ApiVersion version, ValueMask? mask, Func<object, JsonContract?>? redirect = null) =>
         new(ModelJson.Options, (owner, members) => Shape(owner, members, version, mask))
         {
-            Rewrite = mask is { IsEmpty: false } ? mask.Hide : null,
+            Rewrite = mask is { IsEmpty: false } ? mask.Hide : null, Redirect = redirect,
         };
 
     private static void Shape(Type type, List<JsonMember> members, ApiVersion version, ValueMask? mask)

@@ -35,6 +35,7 @@ public static class UserGrants
     public const string Subnets = "subnets";
     public const string Sysctl = "sysctl";
     public const string Traefik = "traefik";
+    public const string View = "view";
     public const string Volume = "volume";
     public const string VolumeDrivers = "volume-drivers";
 
@@ -47,7 +48,7 @@ public static class UserGrants
         $"{Config}:NAME", $"{DataFrom}:STACK", $"{Device}:PATH", HighPriority, HostNamespaces, HostResources,
         $"{Image}:REPOSITORY", $"{LogDriver}:NAME", Metadata, $"{Middleware}:NAME",
         $"{Network}:NAME", $"{Port}:NUMBER", Privileged, RemoteSources, $"{Resource}:KIND", $"{Route}:HOST", $"{Secret}:NAME",
-        SecurityOptions, Subnets, $"{Sysctl}:NAME", Traefik, $"{Volume}:NAME", VolumeDrivers,
+        SecurityOptions, Subnets, $"{Sysctl}:NAME", Traefik, $"{View}:STACK", $"{Volume}:NAME", VolumeDrivers,
     ];
 
     /// <param name="needed">A grant without a wildcard.</param>
@@ -55,6 +56,11 @@ public static class UserGrants
         || (grant.EndsWith('*') && needed.StartsWith(grant[..^1], StringComparison.Ordinal))
         || (grant.StartsWith($"{Route}:*.", StringComparison.Ordinal) && needed.StartsWith($"{Route}:", StringComparison.Ordinal)
             && needed.EndsWith(grant[$"{Route}:*".Length..], StringComparison.Ordinal)));
+
+    /// <summary>Whether the user has the grant to view this stack. No grant covers the objects without a stack.</summary>
+    public static bool Views(UserSpec user, string? stack) => stack is [_, ..] && Allow(user, $"{View}:{stack}");
+
+    public static bool ViewsAny(UserSpec user) => user.Grants.Any(grant => grant.StartsWith($"{View}:", StringComparison.Ordinal));
 
     /// <summary>The refusal of something that only a grant allows; null if the user has the grant.</summary>
     /// <param name="subject">The beginning of the sentence, such as <c>a privileged container</c>.</param>
@@ -106,6 +112,8 @@ public static class UserGrants
             ([_, "NUMBER"], [_, var number]) => number is "0" or [>= '1' and <= '9', ..] && number.All(char.IsAsciiDigit),
             ([Capability, _], [_, var name]) => CapabilityNames.IsKnown(name),
             ([Route, _], [_, var host]) => HostNames.Normalize(host) is not null,
+            ([View, _], [_, [_, ..] name]) =>
+                (name.EndsWith('*') ? name[..^1] : name).All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-'),
             ([_, "REPOSITORY"], [_, var name]) => Repository(name.EndsWith('*') ? name[..^1] + "x" : name) is not null,
             ([_, _], [_, [_, ..] name]) => !name[..^1].Contains('*', StringComparison.Ordinal),
             _ => false,

@@ -53,7 +53,7 @@ internal sealed class ContainerApi(EngineDependencies parts)
             Descendants = filters["ancestor"].SelectMany(parts.Images.DescendantsOf).ToHashSet(StringComparer.Ordinal),
         });
         if (request.Deployer is { } deployer)
-            found = [.. found.Where(container => deployer.OwnsService(container.Labels.GetValueOrDefault(TaskLabels.ServiceId, "")))];
+            found = [.. found.Where(container => deployer.SeesService(container.Labels.GetValueOrDefault(TaskLabels.ServiceId, "")))];
         found = [.. found.Select(row => OlderClients.Show(WithPresentImage(row), request.Version))];
         await request.ReplyAsync(request.Flag("size") ? await parts.Containers.Content.WithSizesAsync(found, request.Stop) : found);
     }

@@ -10,12 +10,12 @@ internal sealed class EventApi(EngineDependencies parts)
 {
     internal void Map(ApiRouter router) => router.Map("GET", "/events", Permission.ReadStack, WatchAsync);
 
-    /// <summary>A deployer gets the events of its services and their containers.</summary>
-    private static bool IsOwn(ApiUser deployer, EventMessage message) => message.Type switch
+    /// <summary>A deployer gets the events of the stacks that it sees, of their services and of their containers.</summary>
+    private static bool Sees(ApiUser deployer, EventMessage message) => message.Type switch
     {
-        "service" => deployer.OwnsService(message.Actor.Id),
-        "container" => deployer.OwnsService(message.Actor.Attributes.GetValueOrDefault(TaskLabels.ServiceId, "")),
-        "stack" => deployer.Spec.HasStack(message.Actor.Id),
+        "service" => deployer.SeesService(message.Actor.Id),
+        "container" => deployer.SeesService(message.Actor.Attributes.GetValueOrDefault(TaskLabels.ServiceId, "")),
+        "stack" => deployer.Sees(message.Actor.Id),
         _ => false,
     };
 
@@ -27,7 +27,7 @@ internal sealed class EventApi(EngineDependencies parts)
         if (since > until)
             throw new ApiException(400, $"`since` ({since:O}) cannot be after `until` ({until:O})");
         var filter = new EventFilter(request.Filters(EventFilter.Known));
-        bool Matches(EventMessage message) => filter.Matches(message) && (request.Deployer is not { } deployer || IsOwn(deployer, message));
+        bool Matches(EventMessage message) => filter.Matches(message) && (request.Deployer is not { } deployer || Sees(deployer, message));
         if (until <= now)
         {
             var past = await request.LinesAsync();

@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Volumes;
 using Orchestrator.Worker.Volumes;
@@ -48,7 +49,8 @@ internal sealed class VolumeApi(EngineDependencies parts)
         },
         volume.Message, volume.Problems, volume);
 
-    private static bool IsVisible(ApiRequest request, Volume volume) => request.Deployer?.Spec.Owns(volume.Labels) != false;
+    private static bool IsVisible(ApiRequest request, Volume volume) =>
+        request.Deployer?.Sees(volume.Labels.GetValueOrDefault(StackSpec.NamespaceLabel)) != false;
 
     /// <summary>The data of a shared folder is read-only for the host.</summary>
     private Volume ShowForWriters(VolumeView view) =>

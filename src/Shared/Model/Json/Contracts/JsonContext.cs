@@ -25,6 +25,9 @@ public sealed class JsonContext(JsonOptions options, Action<Type, List<JsonMembe
     /// <summary>Changes each string before it is written. Keys, ids, times and the names of enums stay as they are.</summary>
     public Func<string, string>? Rewrite { get; init; }
 
+    /// <summary>Returns the contract of another context that writes this object with all that it contains, or null.</summary>
+    public Func<object, JsonContract?>? Redirect { get; init; }
+
     /// <summary>Formats with the same options share their contracts.</summary>
     public static JsonContext For(JsonOptions options) => Shared.GetOrAdd((int)options, static key => new((JsonOptions)key));
 

@@ -79,6 +79,12 @@ public sealed unsafe class ObjectContract(
 
     protected override void WriteValue(Utf8JsonWriter writer, object value)
     {
+        if (context.Redirect?.Invoke(value) is { } other)
+        {
+            other.Write(writer, value);
+            return;
+        }
+
         writer.WriteStartObject();
         WriteMembers(writer, value);
         writer.WriteEndObject();
