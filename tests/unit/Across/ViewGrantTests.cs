@@ -4,7 +4,6 @@ using Orchestrator.Manager.Api;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.Users.Api;
 using Orchestrator.Shared.Http;
-using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Users;
 using Orchestrator.Tests.Unit.Compatibility;
@@ -90,6 +89,7 @@ public sealed class ViewGrantTests
     public async Task No_route_reveals_a_value_of_the_stack_or_another_stack_and_none_changes_anything()
     {
         await DeployAsync("view:shop", ownText: "guess");
+        await Users.AdminAsync("GET", "/orch/routes/ca"); // the first call of any user makes the CA
         var (before, text) = (StateSnapshot.Digest(Users.State with { Index = 0 }), new StringBuilder());
 
         foreach (var (route, path) in ListCalls("shop").Where(call => call.Route.Template is not ["orch", "watch"]))
