@@ -360,7 +360,7 @@ public sealed class DaemonHost
         new ClusterPruneApi(node, () => membership.Engines, time).Map(router);
         new RouteTrafficApi(node, () => membership.Engines, time).Map(router);
         new RegistryNodesApi(membership, time).Map(router);
-        var report = new DaemonReport(worker, proxy, membership, router.Requests, usage);
+        var report = new DaemonReport(worker, proxy, membership, router.Requests, usage.Write);
         new MonitoringRoutes(report, membership).Map(router);
         return (node, router, users, report);
     }

@@ -1,6 +1,5 @@
 using Orchestrator.Daemon.Membership;
 using Orchestrator.Daemon.Routes;
-using Orchestrator.Daemon.Usage;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Metrics;
@@ -10,7 +9,7 @@ namespace Orchestrator.Daemon.Metrics;
 
 /// <summary>Reads the metrics of all parts of the daemon.</summary>
 internal sealed class DaemonReport(
-    WorkerHost worker, ProxySupervisor proxy, NodeMembership membership, RequestCounts requests, ServiceUsageMetrics usage)
+    WorkerHost worker, ProxySupervisor proxy, NodeMembership membership, RequestCounts requests, Action<MetricList> writeUsage)
 {
     internal async Task<MetricList> ReadAsync(CancellationToken stop)
     {
@@ -26,7 +25,7 @@ internal sealed class DaemonReport(
             metrics.Gauge("orch_node_certificate_expiry_timestamp_seconds",
                 "When this node's certificate expires, in seconds since the unix epoch",
                 member.Credentials.Current.Validity.Ends.ToUnixTimeSeconds());
-            usage.Write(metrics);
+            writeUsage(metrics);
             member.Manager.Host?.WriteMetrics(metrics);
         }
 
