@@ -8,7 +8,8 @@ using Orchestrator.Worker;
 namespace Orchestrator.Daemon.Metrics;
 
 /// <summary>Reads the metrics of all parts of the daemon.</summary>
-internal sealed class DaemonReport(WorkerHost worker, ProxySupervisor proxy, NodeMembership membership, RequestCounts requests)
+internal sealed class DaemonReport(
+    WorkerHost worker, ProxySupervisor proxy, NodeMembership membership, RequestCounts requests, Action<MetricList> writeUsage)
 {
     internal async Task<MetricList> ReadAsync(CancellationToken stop)
     {
@@ -24,6 +25,7 @@ internal sealed class DaemonReport(WorkerHost worker, ProxySupervisor proxy, Nod
             metrics.Gauge("orch_node_certificate_expiry_timestamp_seconds",
                 "When this node's certificate expires, in seconds since the unix epoch",
                 member.Credentials.Current.Validity.Ends.ToUnixTimeSeconds());
+            writeUsage(metrics);
             member.Manager.Host?.WriteMetrics(metrics);
         }
 
