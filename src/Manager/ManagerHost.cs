@@ -91,7 +91,10 @@ public sealed partial class ManagerHost : IAsyncDisposable
         };
         self = voter.Self;
         log = options.Logs.CreateLogger("Orchestrator.Manager.Roles");
-        cluster = new(options.Random.Number(), options.Logs.CreateLogger<Cluster>(), options.Step);
+        cluster = new(options.Random.Number(), options.Logs.CreateLogger<Cluster>(), options.Step)
+        {
+            AuditLog = options.Logs.CreateLogger(LogFilter.AuditCategory),
+        };
         work = new("manager", options.Time, log);
         GossipCalls = new(node => peers!.ChannelOptions(node));
         peers = new(() => cluster.Current, options.StoredManagers, options.Connect, options.Time) { Locate = options.Locate };

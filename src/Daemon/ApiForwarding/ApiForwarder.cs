@@ -170,9 +170,9 @@ internal sealed class ApiForwarder(
     /// <summary>Creates an exec on the task's node. Caches its id, so that later calls for the exec find the node.</summary>
     private async Task MakeExecAsync(ApiRequest request, RemoteEngineClient proxy, ClusterState state, ServiceTask task, string container)
     {
-        using var body = new MemoryStream();
-        await request.Http.Request.Body.CopyToAsync(body, request.Stop);
-        var created = await AskAsync(request, proxy, state, task, ($"/containers/{container}/exec", body.ToArray()));
+        var wanted = await request.BodyAsync<ExecCreateRequest>();
+        request.Http.Features.Set(new CallProgram(wanted.Cmd, wanted.Env));
+        var created = await AskAsync(request, proxy, state, task, ($"/containers/{container}/exec", ModelJson.Write(wanted)));
         if (created.Status == StatusCodes.Status201Created)
             execs.Add(ModelJson.Read<ContainerCreateReply>(created.Body).Id, task.NodeId);
         await RelayAsync(request, created);

@@ -271,7 +271,8 @@ public sealed class DaemonHost
     private (SwarmNode Node, ApiRouter Router, UserAuthenticator Users) Map(
         WorkerHost worker, ProxySupervisor proxy, NodeMembership membership, ConditionMonitor monitor, IDispatcher local)
     {
-        var recorder = new CallRecorder(() => membership.Manager?.Cluster, time);
+        var recorder = new CallRecorder(
+            () => membership.Manager?.Cluster, () => logs.Mask.Current, logs.CreateLogger(LogFilter.AuditCategory), time);
         StartLoop("audit trail", recorder.RunAsync);
         var audit = HostAudit.Create(recorder, membership, worker.Containers, logs, time);
         var router = new ApiRouter(Release.Version, time, logs.CreateLogger<ApiRouter>()) { Shutdown = shutdown, Audit = audit };

@@ -3,6 +3,7 @@ using Orchestrator.Daemon.Membership;
 using Orchestrator.Manager.Api;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Engine.Containers;
 
@@ -14,18 +15,20 @@ internal static class HostAudit
     internal static CallAudit Create(
         CallRecorder recorder, NodeMembership membership, ContainerHost containers, ILoggerFactory logs, TimeProvider time)
     {
-        var subjects = new AuditSubjects(() => membership.Manager?.Cluster, reference => FindName(containers, reference));
+        var subjects = new AuditSubjects(() => membership.Manager?.Cluster, reference => Find(containers, reference));
         return new(logs.CreateLogger(LogFilter.AuditCategory), time)
         {
-            Recorded = recorder.Add, Used = recorder.Add, NameContainer = subjects.NameContainer, IsHidden = subjects.IsHidden,
+            Recorded = recorder.Add, Used = recorder.Add, FindSubject = subjects.Find, IsHidden = subjects.IsHidden,
         };
     }
 
-    private static string? FindName(ContainerHost containers, string reference)
+    private static CallSubject? Find(ContainerHost containers, string reference)
     {
         try
         {
-            return containers.TryFind(reference)?.Container.Name;
+            return containers.TryFind(reference)?.Container is { } found
+                ? new(found.Name, found.Config.Labels.GetValueOrDefault(StackSpec.NamespaceLabel)) { Env = found.Config.Env }
+                : null;
         }
         catch (InvalidContainerException)
         {

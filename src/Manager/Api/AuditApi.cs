@@ -1,15 +1,17 @@
-using System.Globalization;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Http;
-using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Manager.Api;
 
 /// <summary>
-/// <c>GET /orch/audit</c>: the changes and calls of clients, in the form of <c>GET /events</c> and with its parameters.
+/// <c>GET /orch/audit</c>: the changes and calls of clients, in the form of <c>GET /events</c> and with its parameters. It
+/// also has the filters <c>user</c> and <c>stack</c>, and goes on only with <c>follow</c>.
 /// </summary>
 internal sealed class AuditApi(ClusterAccess access)
 {
+    /// <summary>A record of a call changes no watched object, so no watch announces it.</summary>
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
+
     internal void Map(ApiRouter router) => router.Map("GET", "/orch/audit", Permission.ReadCluster, ListAsync);
 
     private async Task ListAsync(ApiRequest request)
@@ -18,32 +20,26 @@ internal sealed class AuditApi(ClusterAccess access)
         var (since, until) = (request.Timestamp("since", now), request.Timestamp("until", now));
         if (since > until)
             throw new ApiException(400, $"since ({since:O}) cannot be after until ({until:O})");
-        var filter = new EventFilter(request.Filters(EventFilter.Known));
+        var filters = request.Filters([.. EventFilter.Known, "user", "stack"]);
+        var filter = new EventFilter(filters);
         await access.FreshAsync(request.Stop);
-        var trail = access.State.Audit.Records;
         var lines = await request.LinesAsync();
-        foreach (var message in trail.Where(r => !(r.At < since) && !(r.At > until)).Select(Message).Where(filter.Matches))
-            await lines.WriteAsync(message, request.Stop);
-    }
+        var (sent, sentIndex) = (AuditTrail.Empty, 0UL);
+        while (true)
+        {
+            var isLast = !request.Flag("follow") || access.Now >= until;
+            var state = access.State;
+            var records = ReferenceEquals(state.Audit, sent) ? [] : state.Audit.Records.Where(record => record.Index > sentIndex);
+            foreach (var message in records.Where(Matches).Select(AuditEvents.Describe).Where(filter.Matches))
+                await lines.WriteAsync(message, request.Stop);
+            if (isLast)
+                return;
+            (sent, sentIndex) = (state.Audit, state.Index);
+            await Task.Delay(PollInterval, access.Time, request.Stop);
+        }
 
-    private static EventMessage Message(AuditRecord record)
-    {
-        var attributes = new Dictionary<string, string>(StringComparer.Ordinal)
-        {
-            ["by"] = record.By, ["name"] = record.Name, ["version"] = record.Index.ToString(CultureInfo.InvariantCulture),
-        };
-        if (record.ClientAddress is { } address)
-            attributes["address"] = address;
-        if (record.Keys is { } keys)
-            attributes["keys"] = keys;
-        return new()
-        {
-            Type = record.Type,
-            Action = record.Action,
-            Scope = "swarm",
-            Time = record.At.ToUnixTimeSeconds(),
-            TimeNano = ApiTimes.UnixNanoseconds(record.At),
-            Actor = new() { Id = record.Id, Attributes = attributes },
-        };
+        bool Matches(AuditRecord record) => !(record.At < since) && !(record.At > until)
+            && filters.Any("user", name => record.By == name || record.By == $"user:{name}")
+            && filters.Any("stack", name => record.Stack == name);
     }
 }

@@ -1,7 +1,10 @@
+using Microsoft.Extensions.Logging;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Masking;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Masking;
 using Orchestrator.Shared.Model.Users;
 
 namespace Orchestrator.Manager.Api;
@@ -11,7 +14,9 @@ namespace Orchestrator.Manager.Api;
 /// no client can load the journal through it. The daemon's log has every call, also those that are merged or dropped here.
 /// </summary>
 /// <param name="cluster">Returns null while no manager runs here.</param>
-public sealed class CallRecorder(Func<ICluster?> cluster, TimeProvider time)
+/// <param name="storedValues">Returns the mask of the stored values that this node knows.</param>
+/// <param name="log">Of the category <see cref="LogFilter.AuditCategory"/>.</param>
+public sealed class CallRecorder(Func<ICluster?> cluster, Func<ValueMask> storedValues, ILogger log, TimeProvider time)
 {
     private const int MaxPendingOfClient = 50;
 
@@ -24,11 +29,11 @@ public sealed class CallRecorder(Func<ICluster?> cluster, TimeProvider time)
 
     public void Add(AuditedCall call)
     {
-        if (cluster() is not null && Describe(call) is var (type, action, name))
-        {
-            var shown = call.IsRefused ? call.Text : call.SubjectName ?? name;
-            Add(new AuditRecord(0, call.At, call.Client, type, action, name, shown) { ClientAddress = call.Address });
-        }
+        var state = cluster()?.Current;
+        var record = Describe(call, state, storedValues());
+        AuditEvents.Write(log, record);
+        if (state is not null)
+            Add(record);
     }
 
     public void Add(UserUse use)
@@ -75,31 +80,30 @@ public sealed class CallRecorder(Func<ICluster?> cluster, TimeProvider time)
         }
     }
 
-    /// <summary>Null for a call that has failed, or whose change Apply records.</summary>
-    private static (string Type, string Action, string Name)? Describe(AuditedCall call) =>
-        call.IsRefused ? ("api", AuditRecord.Refuse, call.Request)
-        : call.Status >= 400 ? null
-        : call.Route switch
+    private static AuditRecord Describe(AuditedCall call, ClusterState? state, ValueMask stored)
+    {
+        var record = call is { IsRefused: false, Action: var (type, verb) }
+            ? new AuditRecord(0, call.At, call.Client, type, verb, call.Reference, call.Subject?.Name ?? call.Reference)
+            {
+                Detail = call.Detail is { } detail ? Mask([detail]) : null,
+            }
+            : new(0, call.At, call.Client, "api", AuditRecord.Refuse, call.Request, call.Text) { Detail = call.Purpose };
+        return record with
         {
-            "POST /containers/{id}/exec" => ("container", "exec", call.Subject),
-            "POST /containers/{id}/attach" or "GET /containers/{id}/attach/ws" => ("container", "attach", call.Subject),
-            "PUT /containers/{id}/archive" => ("container", "copy-to", call.Subject),
-            "GET /containers/{id}/archive" or "GET /containers/{id}/export" => ("container", "copy-from", call.Subject),
-            "POST /orch/services/{id}/forward" => ("service", "forward", call.Subject),
-            "PUT /orch/volumes/{name}/archive" => ("volume", "copy-to", call.Subject),
-            "GET /orch/volumes/{name}/archive" or "GET /orch/volumes/{name}/snapshots/{id}/file" => ("volume", "copy-from", call.Subject),
-            "POST /build" or "POST /orch/build" => ("image", "build", call.Subject),
-            "POST /images/{name*}/tag" => ("image", "tag", call.Subject),
-            "POST /images/{name*}/push" => ("image", "push", call.Subject),
-            "POST /orch/swarm/backup" => ("swarm", "backup", ""),
-            _ => null,
+            ClientAddress = call.Address,
+            Stack = call.Subject?.Stack,
+            Command = call.Program is { Command: [_, ..] command } ? Mask(command) : null,
         };
+
+        string Mask(IReadOnlyList<string> words) =>
+            CommandMask.Describe(words, stored, state, [.. call.Subject?.Env ?? [], .. call.Program?.Env ?? []]);
+    }
 
     private void Add(AuditRecord record)
     {
         lock (guard)
         {
-            var own = calls.FindAll(other => other.By == record.By);
+            var own = calls.FindAll(other => other.Owner == record.Owner);
             if (own.Count < MaxPendingOfClient && !own.Exists(other => other with { At = record.At } == record))
                 calls.Add(record);
         }

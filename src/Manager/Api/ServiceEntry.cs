@@ -1,5 +1,6 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Masking;
 using Orchestrator.Manager.Users.Api;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
@@ -28,13 +29,18 @@ public sealed class ServiceEntry(ISwarmNode node, TimeProvider time)
             throw new ApiException(400, "Command: name the program to run");
         if (wanted.Env?.Any(variable => variable?.IndexOf('=') is not > 0 || variable.Contains('\0')) == true)
             throw new ApiException(400, "Env: write each variable as NAME=VALUE, without a NUL character");
+        var program = new CallProgram(wanted.Entrypoint is [_, ..] first ? [first, .. wanted.Command] : wanted.Command, wanted.Env ?? []);
+        request.Http.Features.Set(program);
         await access.FreshAsync(request.Stop);
         var state = access.State;
         var service = Find(state, request);
         if (request.Deployer is { } deployer)
             UserAccess.DemandEntry(state, deployer.Spec, service, service.Spec.TaskTemplate, $"service {service.Spec.Name}");
         var order = OneOffPlan.Plan(state, service, wanted, new(ClusterAccess.NewId()), access.Manager.Self);
-        var permit = new PermitOneOff(OneOffPlan.CreatePermit(order, access.Now)) { At = access.Now };
+        var permit = new PermitOneOff(OneOffPlan.CreatePermit(order, access.Now))
+        {
+            At = access.Now, Text = CommandMask.Describe(program.Command, ClusterMasks.For(state).All, state, program.Env),
+        };
         await access.ProposeAsync(await new QuotaLeases(access).AddAsync(permit, order, request), request);
         return order;
     }

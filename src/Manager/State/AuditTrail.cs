@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Tables;
 
 namespace Orchestrator.Manager.State;
@@ -7,7 +6,7 @@ namespace Orchestrator.Manager.State;
 /// <summary>A client's change of one object, or its call. It has the object's name and never its content.</summary>
 /// <param name="Index">The index of the log entry, which became the object's version.</param>
 /// <param name="At">The time on the clock of the manager that took the request.</param>
-/// <param name="By">The client, as <see cref="Command.By"/>.</param>
+/// <param name="By">The client, as <see cref="Commands.Command.By"/>.</param>
 /// <param name="Type">The kind of the object, such as <c>service</c>.</param>
 /// <param name="Action">Such as <c>create</c>, <c>update</c>, <c>remove</c> or <c>exec</c>.</param>
 internal sealed record AuditRecord(ulong Index, DateTimeOffset At, string By, string Type, string Action, string Id, string Name)
@@ -15,15 +14,32 @@ internal sealed record AuditRecord(ulong Index, DateTimeOffset At, string By, st
     /// <summary>The action of a call that was refused.</summary>
     internal const string Refuse = "refuse";
 
-    /// <inheritdoc cref="Command.ClientAddress"/>
+    /// <inheritdoc cref="Commands.Command.ClientAddress"/>
     public string? ClientAddress { get; init; }
 
     /// <summary>The keys of a stack file that the change has touched, without their values.</summary>
     public string? Keys { get; init; }
+
+    /// <summary>The stack of the object; null if it has none.</summary>
+    public string? Stack { get; init; }
+
+    /// <summary>The command of an exec, a one-off command or a new container, masked by <see cref="Masking.CommandMask"/>.</summary>
+    public string? Command { get; init; }
+
+    /// <summary>A few more words, such as the path of a copy or the names of variables.</summary>
+    public string? Detail { get; init; }
+
+    /// <summary>The share of the trail that it takes from: its client's refusals, or that client's other records.</summary>
+    internal string Owner => Action == Refuse ? $"{By}\n{Refuse}" : By;
 }
 
 /// <summary>A client's action that changes no watched object, for the audit trail. See <see cref="AuditRecord"/>.</summary>
-internal sealed record ClientAction(string Type, string Action, string Id, string Name);
+internal sealed record ClientAction(string Type, string Action, string Id, string Name)
+{
+    internal string? Stack { get; init; }
+    internal string? Command { get; init; }
+    internal string? Detail { get; init; }
+}
 
 /// <summary>
 /// The newest records of each client. A full trail drops the oldest record of the client that has the most, so a client that fills the
@@ -53,8 +69,7 @@ internal sealed record AuditTrail
     /// <param name="isFair">False under the rules of older releases.</param>
     internal AuditTrail Add(AuditRecord record, bool isFair = true)
     {
-        var key = record.Action == AuditRecord.Refuse ? $"{record.By}\n{AuditRecord.Refuse}" : record.By;
-        var own = Clients.GetValueOrDefault(key) ?? new(key, [], 0);
+        var own = Clients.GetValueOrDefault(record.Owner) ?? new(record.Owner, [], 0);
         var (clients, count) = (Clients.SetItem(own.By, new(own.By, own.Entries.Enqueue(new(Added, record)), own.Count + 1)), Count + 1);
         for (; count > (isFair ? Capacity : ReleasedCapacity); count--)
         {

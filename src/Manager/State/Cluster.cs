@@ -54,6 +54,9 @@ internal sealed class Cluster : ICluster, IStateMachine
 
     public ClusterState Current => current;
 
+    /// <summary>Gets the audit records of only this process's entries, so each is logged once, and a replay logs none.</summary>
+    internal ILogger? AuditLog { get; init; }
+
     internal LeaderClock Clock { get; } = new();
 
     public ulong? SnapshotInterval => current.Swarm?.Spec.Raft.SnapshotInterval;
@@ -248,6 +251,12 @@ internal sealed class Cluster : ICluster, IStateMachine
 
         if (applied.Outcome.Refusal is not null)
             Interlocked.Increment(ref refusals);
+        if (tag.Process == process && AuditLog is { } audit)
+        {
+            foreach (var record in applied.Audited)
+                AuditEvents.Write(audit, record);
+        }
+
         current = applied.State;
         broadcast.Publish(applied);
         waiter?.TrySetResult(applied.Outcome);

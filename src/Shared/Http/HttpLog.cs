@@ -25,7 +25,4 @@ internal static partial class HttpLog
 
     [LoggerMessage(7, LogLevel.Information, "{Client} at {Address}: {Request}: in progress")]
     public static partial void CallContinues(this ILogger log, string client, string address, string request);
-
-    [LoggerMessage(8, LogLevel.Warning, "{Client} at {Address}: {Request}: refused")]
-    public static partial void CallRefused(this ILogger log, string client, string address, string request);
 }

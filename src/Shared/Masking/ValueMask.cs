@@ -18,7 +18,11 @@ public sealed class ValueMask
     private readonly Dictionary<long, Form[]> forms;
 
     /// <param name="values">A name may have several. A short value counts only in the quotes in which messages repeat it.</param>
-    public ValueMask(IEnumerable<KeyValuePair<string, string>> values) => forms = values.SelectMany(ListForms)
+    public ValueMask(IEnumerable<KeyValuePair<string, string>> values) : this(values.SelectMany(ListForms))
+    {
+    }
+
+    private ValueMask(IEnumerable<Form> all) => forms = all
         .DistinctBy(form => form.Text, StringComparer.Ordinal).OrderByDescending(form => form.Text.Length)
         .GroupBy(form => KeyOf(form.Text)).ToDictionary(same => same.Key, same => same.ToArray());
 
@@ -36,6 +40,9 @@ public sealed class ValueMask
     private IEnumerable<Form> AllForms => forms.Values.SelectMany(same => same);
 
     public static string Reference(string name) => $"${{{name}}}";
+
+    /// <summary>A mask with more values. A value that this mask has keeps its name.</summary>
+    public ValueMask With(IEnumerable<KeyValuePair<string, string>> values) => new(AllForms.Concat(values.SelectMany(ListForms)));
 
     public string Hide(string text) => Scan(text, TextKind.Complete).Shown;
 

@@ -14,6 +14,8 @@ public static class WireNames
 
     public static string ToWireName(this NodeState state) => SnakeCase(state.ToString());
 
+    public static string ToWireName(this NodeAvailability availability) => SnakeCase(availability.ToString());
+
     public static string ToWireName(this TaskState state) => SnakeCase(state.ToString());
 
     public static string ToWireName(this Problems.ProblemSeverity severity) => SnakeCase(severity.ToString());

@@ -18,6 +18,7 @@ public sealed class RoleTests
         await ViewerSeesNoValuesAsync(users);
         await DashboardKeepsTheRoleAsync(users);
         await users.Admin.ShowsAsync("events --audit", @"container exec shop_web\.1 \(address=[0-9.]+, by=user:ci[^\n]*shop_web\.1\.\w{25}");
+        await users.Admin.ShowsAsync("events --audit --filter user=ci --filter stack=shop", "container exec .*, command=.*, stack=shop");
         await users.Admin.ShowsAsync("events --audit", "refuse DELETE [^ ]*/services/bank_web");
         await users.Admin.ShowsAsync("user ls", "ago from [0-9.]+");
         await RemovalEndsAllAccessAsync(users);

@@ -5,9 +5,11 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Masking;
 using Orchestrator.Manager.Users.Api;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Tests.Unit.Compatibility;
 using Orchestrator.Tests.Unit.Manager;
 using Orchestrator.Tests.Unit.Manager.Users;
@@ -23,20 +25,22 @@ public sealed class CallAuditTests : IAsyncLifetime
     private CallRecorder recorder = null!;
     private ApiRouter router = null!;
     private Task response = Task.CompletedTask;
+    private CallProgram? program;
 
     public async ValueTask InitializeAsync()
     {
         scene = await UserScene.CreateAsync();
-        recorder = new(() => scene.Node, time);
         using var lines = new ConsoleLog(log, time);
-        var subjects = new AuditSubjects(() => scene.Node, reference => reference == "0123abcd" ? "portainer" : null);
-        var audit = new CallAudit(lines.Factory(new(LogLevel.Error)).CreateLogger(LogFilter.AuditCategory), time)
+        var logger = lines.Factory(new(LogLevel.Error)).CreateLogger(LogFilter.AuditCategory);
+        recorder = new(() => scene.Node, () => ClusterMasks.For(scene.State).All, logger, time);
+        var subjects = new AuditSubjects(() => scene.Node, reference => reference == "0123abcd" ? new("portainer", null) : null);
+        var audit = new CallAudit(logger, time)
         {
-            Recorded = recorder.Add, Used = recorder.Add, NameContainer = subjects.NameContainer, IsHidden = subjects.IsHidden,
+            Recorded = recorder.Add, Used = recorder.Add, FindSubject = subjects.Find, IsHidden = subjects.IsHidden,
         };
         router = new("", time, NullLogger<ApiRouter>.Instance) { Audit = audit };
         foreach (var route in RouteList.All())
-            router.Map(route.Method, $"/{string.Join('/', route.Template)}", route.Permission, _ => response);
+            router.Map(route.Method, $"/{string.Join('/', route.Template)}", route.Permission, RespondAsync);
     }
 
     public ValueTask DisposeAsync() => log.DisposeAsync();
@@ -54,7 +58,58 @@ public sealed class CallAuditTests : IAsyncLifetime
         await CallAsync(method, path);
         Assert.Equal([$"user:ci 192.0.2.7 {record}"], await TrailAsync());
         var line = Assert.Single(log.ToString().Split('\n', StringSplitOptions.RemoveEmptyEntries));
-        Assert.Contains($"user:ci at 192.0.2.7: {method} {path.Split('?')[0]}: ", line, StringComparison.Ordinal);
+        var stored = AuditEvents.Describe(scene.State.Audit.Records.Last() with { Index = 0 });
+        Assert.EndsWith($" Audit: {EventText.Describe(stored)}", line, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("psql -c 'delete from orders'", "psql", "-c", "delete from orders")]
+    [InlineData("login '${API_KEY}'", "login", "stored-in-2027")]
+    [InlineData("mysql '-p${PASSWORD}'", "mysql", "-phunter2")]
+    [InlineData("unlock '${bank_key}'", "unlock", "secret")]
+    [InlineData("redis-cli -a '${OWN_TOKEN}' del orders", "redis-cli", "-a", "given-by-e", "del", "orders")]
+    public async Task An_exec_has_its_command_without_stored_values_passwords_or_secrets(string shown, params string[] command)
+    {
+        await scene.AdminAsync("POST", "/orch/stacks/shop/env", "{'Set':['API_KEY=stored-in-2027']}");
+        program = new(command, ["OWN_TOKEN=given-by-e", "TABLE=orders"]);
+        await CallAsync("POST", "/containers/0123abcd/exec");
+        await TrailAsync();
+        Assert.Equal(shown, scene.State.Audit.Records.Last().Command);
+        Assert.Contains($"command={shown}, ", log.ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_exec_whose_body_arrives_slowly_still_has_its_command()
+    {
+        var body = new TaskCompletionSource();
+        (response, program) = (body.Task, new(["ls"], []));
+        var call = CallAsync("POST", "/containers/0123abcd/exec");
+        time.Advance(TimeSpan.FromSeconds(5));
+        body.SetResult();
+        await call;
+        Assert.Single(await TrailAsync());
+        Assert.Equal("ls", scene.State.Audit.Records.Last().Command);
+    }
+
+    [Theory]
+    [InlineData("DELETE", "/orch/users/eve", "DELETE /orch/users/eve", null, "remove users")]
+    [InlineData("PUT", "/containers/bank_db/archive?path=/etc", "bank_db", "bank", "/etc")]
+    [InlineData("POST", "/orch/services/bank_db/forward?port=5432", "bank_db", "bank", "5432")]
+    public async Task A_record_has_the_stack_and_a_detail(string method, string path, string name, string? stack, string detail)
+    {
+        await CallAsync(method, path);
+        await TrailAsync();
+        var record = scene.State.Audit.Records.Last();
+        Assert.Equal((name, stack, detail), (record.Name, record.Stack, record.Detail));
+    }
+
+    [Fact]
+    public async Task A_flood_of_refusals_does_not_keep_an_exec_out_of_the_trail()
+    {
+        for (var number = 0; number < 60; number++)
+            await CallAsync("DELETE", FormattableString.Invariant($"/nodes/{number}"));
+        await CallAsync("POST", "/containers/0123abcd/exec");
+        Assert.Contains("user:ci 192.0.2.7 container exec portainer", await TrailAsync());
     }
 
     [Theory]
@@ -74,12 +129,12 @@ public sealed class CallAuditTests : IAsyncLifetime
         response = end.Task;
         var call = CallAsync("POST", "/orch/services/shop_web/forward");
         time.Advance(TimeSpan.FromSeconds(2));
-        while (!log.ToString().Contains("in progress", StringComparison.Ordinal))
+        while (!log.ToString().Contains("service forward", StringComparison.Ordinal))
             await Task.Delay(TimeSpan.FromMilliseconds(1), TimeProvider.System, TestContext.Current.CancellationToken);
         end.SetResult();
         await call;
         Assert.Single(await TrailAsync());
-        Assert.DoesNotContain("status", log.ToString(), StringComparison.Ordinal);
+        Assert.Equal(1, log.ToString().Count(c => c == '\n'));
     }
 
     [Fact]
@@ -133,6 +188,12 @@ public sealed class CallAuditTests : IAsyncLifetime
         var trail = Enumerable.Range(0, AuditTrail.Capacity + 1)
             .Aggregate(AuditTrail.Empty.Add(exec), (all, _) => all.Add(exec with { Action = AuditRecord.Refuse }));
         Assert.Equal(exec, trail.Records.First());
+    }
+
+    private async Task RespondAsync(ApiRequest request)
+    {
+        await response;
+        request.Http.Features.Set(program);
     }
 
     private Task<ApiCall> CallAsync(string method, string path)

@@ -141,8 +141,9 @@ internal static class SystemCommands
         var until = Flags.Text("--until", "Stream events until this timestamp");
         var audit = Flags.Switch(
             "--audit", "Show the audit log: changes, execs, copies and denied requests, with user and address");
+        var follow = Flags.Switch("--follow", "With --audit: keep showing new records");
         return new Command("events", "Get real time events from the daemon")
-            .WithAction(shell, [filter, format, since, until, audit], async (call, stop) =>
+            .WithAction(shell, [filter, format, since, until, audit, follow], async (call, stop) =>
         {
             var text = call.Get(format);
             var template = text is null or "" ? null : Template.Parse(text == "json" ? "{{json .}}" : text);
@@ -150,13 +151,14 @@ internal static class SystemCommands
                 call.Get(audit) ? "/orch/audit" : "/events",
                 ("since", TimeFlag.Unix(call.Get(since), call.Now)),
                 ("until", TimeFlag.Unix(call.Get(until), call.Now)),
+                ("follow", call.Get(follow) ? "1" : null),
                 ("filters", EngineClient.Filters(Flags.Filters(call.Get(filter)))));
             using var response = await call.Client.OpenAsync(HttpMethod.Get, path, null, stop);
             await using var stream = await response.Content.ReadAsStreamAsync(stop);
             await foreach (var line in JsonStreamReader.ReadAsync(stream, stop))
             {
                 await shell.Out.Raw.WriteLineAsync(template is null
-                    ? ControlCharacters.Escape(Words(ModelJson.Type<EventMessage>().Read(line) ?? new EventMessage()))
+                    ? Words(ModelJson.Type<EventMessage>().Read(line) ?? new EventMessage())
                     : template.Render(TypedJson.From<EventMessage>(line), shell.TemplateEscape));
                 await shell.Out.FlushAsync(stop);
             }
@@ -169,9 +171,7 @@ internal static class SystemCommands
         var ticks = e.TimeNano / TimeSpan.NanosecondsPerTick;
         var time = (ticks > 0 ? DateTimeOffset.UnixEpoch.AddTicks(ticks) : DateTimeOffset.FromUnixTimeSeconds(e.Time)).ToLocalTime();
         var nanoseconds = e.TimeNano % 1_000_000_000;
-        var attributes = string.Join(
-            ", ", e.Actor.Attributes.OrderBy(a => a.Key, StringComparer.Ordinal).Select(a => $"{a.Key}={a.Value}"));
-        return string.Create(CultureInfo.InvariantCulture,
-            $"{time:yyyy-MM-dd'T'HH:mm:ss}.{nanoseconds:D9}{time:zzz} {e.Type} {e.Action} {e.Actor.Id}{(attributes.Length > 0 ? $" ({attributes})" : "")}");
+        return string.Create(
+            CultureInfo.InvariantCulture, $"{time:yyyy-MM-dd'T'HH:mm:ss}.{nanoseconds:D9}{time:zzz} {EventText.Describe(e)}");
     }
 }

@@ -7,8 +7,11 @@ import { mayReadCluster } from './session.js';
 /** A deploy may change hundreds of objects, and each one with details costs a call. */
 export const maxObjectsShown = 4;
 
-/** Polls the newest changes: [{ index, at, by, records }]. The records { type, action, id, name, version, isUndone } were written together. */
-export function followActivity({ signal }, limit) {
+/**
+ * Polls the newest changes: [{ key, at, by, records }]. The records { type, action, id, name, command, detail, version, isUndone } were
+ * written together. With `selection`, which returns the query of /orch/audit, the list also has the calls that change nothing.
+ */
+export function followActivity({ signal }, limit, selection) {
     const histories = new Map();
     const historyOf = async id => {
         const index = live.services.get(id)?.SpecVersion?.Index;
@@ -17,7 +20,7 @@ export function followActivity({ signal }, limit) {
         return histories.get(id).versions;
     };
     return poll(async () => {
-        const changes = (await readTrail(signal)).slice(0, limit);
+        const changes = (await readTrail(signal, selection)).slice(0, limit);
         for (const { at, records } of changes) {
             const services = records.slice(0, maxObjectsShown).filter(record => record.type === 'service' && live.services.has(record.id));
             for (const record of services) {
@@ -45,17 +48,20 @@ const withoutHistory = failure => [403, 404].includes(failure.status) ? [] : Pro
 /** An exec, a copy, a build or a refusal changes nothing of the cluster. */
 const isCall = ({ Type, Action }) => ['api', 'container', 'image'].includes(Type) || ['forward', 'copy-from'].includes(Action);
 
-async function readTrail(signal) {
+async function readTrail(signal, selection) {
+    const query = selection?.();
     const changes = new Map();
-    for await (const event of lines(await open('GET', '/api/orch/audit', { signal }))) {
-        const { by, name, version: index } = event.Actor.Attributes;
-        if (isCall(event))
+    for await (const event of lines(await open('GET', '/api/orch/audit', { signal, query }))) {
+        const { by, name, command, detail, version } = event.Actor.Attributes;
+        if (isCall(event) && !selection)
             continue;
-        if (!changes.has(index))
-            changes.set(index, { index: Number(index), at: Math.floor(event.timeNano / 1e6), by, records: [] });
-        const { records } = changes.get(index);
-        const record = { type: event.Type, action: event.Action, id: event.Actor.ID, name };
+        const key = `${version} ${by} ${event.timeNano}`; // one entry has the calls of several users and times
+        if (!changes.has(key))
+            changes.set(key, { key, at: Math.floor(event.timeNano / 1e6), by, records: [] });
+        const { records } = changes.get(key);
+        const record = { type: event.Type, action: event.Action, id: event.Actor.ID, name, command, detail };
         records.splice(record.type === 'service' ? records.filter(one => one.type === 'service').length : records.length, 0, record);
     }
-    return [...changes.values()].reverse();
+    const isOutdated = JSON.stringify(query) !== JSON.stringify(selection?.());
+    return isOutdated ? readTrail(signal, selection) : [...changes.values()].reverse();
 }

@@ -4,6 +4,7 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Replay;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Users;
 
 namespace Orchestrator.Manager.State.Apply;
@@ -14,11 +15,13 @@ internal static class AuditPlan
     /// <summary>More objects of one type than this become one record, so that the size of a deploy costs no history.</summary>
     private const int MaxOfType = 20;
 
-    internal static ClusterState Record(ClusterState state, Command command, IEnumerable<ObjectChange> changes)
+    /// <param name="before">The state before the entry with this index.</param>
+    internal static List<AuditRecord> Plan(ClusterState before, ulong index, Command command, IEnumerable<ObjectChange> changes)
     {
         if (command.By is not { Length: > 0 } by || !ApplyChanges.AuditTrail.IsIn(command.Rules))
-            return state;
+            return [];
         var isCurrent = ApplyChanges.CallAudit.IsIn(command.Rules);
+        var hasWords = ApplyRules.Includes(command.Rules, ClusterCapabilities.AuditWords);
         var verb = command switch
         {
             RunJob => "run",
@@ -28,21 +31,33 @@ internal static class AuditPlan
         };
         if (command is AdvanceRemoval)
             changes = changes.Where(change => change.Before is not ProblemRecord);
-        var actions = changes.Select(Describe).OfType<ClientAction>().Select(one => one with { Action = verb ?? one.Action }).ToList();
+        var actions = (
+            from change in changes
+            let action = Describe(change)
+            where action is not null
+            select Reword(action with { Action = verb ?? action.Action }, change)).ToList();
         if (isCurrent && actions.Count > MaxOfType)
             actions = [.. actions.GroupBy(one => $"{one.Type} {one.Action}", StringComparer.Ordinal).SelectMany(same => Merge([.. same]))];
-        if (isCurrent && Describe(command) is { } own)
-            actions.Add(own);
+        var own = Describe(command) ?? (hasWords ? AuditWords.Describe(before, command) : null);
+        if (isCurrent && own is not null)
+            actions.Add(Reword(own, null));
         if (command is DeployStack { Fills: [var fill, ..] } && ApplyChanges.NameOwners.IsIn(command.Rules))
-            actions.Add(new("stack", "data-from", fill.SourceStack, fill.SourceStack));
-        var (trail, address) = (state.Audit, isCurrent ? command.ClientAddress : null);
-        foreach (var (type, action, id, name) in actions)
+            actions.Add(Reword(new("stack", "data-from", fill.SourceStack, fill.SourceStack), null));
+        return actions.ConvertAll(one => new AuditRecord(index, command.At, by, one.Type, one.Action, one.Id, one.Name)
         {
-            var keys = type is "service" or "stack" ? command.Effects?.Keys?.GetValueOrDefault($"{type} {name}") : null;
-            trail = trail.Add(new(state.Index, command.At, by, type, action, id, name) { ClientAddress = address, Keys = keys }, isCurrent);
-        }
+            ClientAddress = isCurrent ? command.ClientAddress : null,
+            Keys = one.Type is "service" or "stack" ? command.Effects?.Keys?.GetValueOrDefault($"{one.Type} {one.Name}") : null,
+            Stack = one.Stack, Command = one.Command, Detail = one.Detail,
+        });
 
-        return state with { Audit = trail };
+        ClientAction Reword(ClientAction action, ObjectChange? change) =>
+            hasWords ? AuditWords.Reword(action, before, command, change) : action;
+    }
+
+    internal static ClusterState Record(ClusterState state, Command command, List<AuditRecord> records)
+    {
+        var isFair = ApplyChanges.CallAudit.IsIn(command.Rules);
+        return records.Count == 0 ? state : state with { Audit = records.Aggregate(state.Audit, (trail, one) => trail.Add(one, isFair)) };
     }
 
     private static List<ClientAction> Merge(List<ClientAction> same) => same.Count <= MaxOfType

@@ -1,5 +1,6 @@
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Tables;
+using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Manager.State.Apply;
 
@@ -9,7 +10,11 @@ internal static class AuditSteps
     internal static void Record(Draft draft, RecordCalls command)
     {
         foreach (var call in command.Calls)
-            draft.Audit = draft.Audit.Add(call with { Index = draft.Version.Index });
+        {
+            var kept = draft.Has(ClusterCapabilities.AuditWords) ? call : call with { Stack = null, Command = null, Detail = null };
+            draft.Audit = draft.Audit.Add(kept with { Index = draft.Version.Index });
+        }
+
         foreach (var use in command.Uses)
         {
             if (draft.State.Users.ContainsKey(use.UserId) && !(draft.State.UserUses.GetValueOrDefault(use.UserId)?.At > use.At))

@@ -18,6 +18,9 @@ internal sealed record Applied(ClusterState State, Outcome Outcome, ImmutableArr
 {
     /// <summary>The exception that the command threw, if any. The command is then refused, and the state is as it was.</summary>
     internal Exception? Fault { get; init; }
+
+    /// <summary>The audit trail's new records of the client's changes.</summary>
+    internal IReadOnlyList<AuditRecord> Audited { get; init; } = [];
 }
 
 /// <summary>Applies one command to the draft. Only a command for several objects returns a reply.</summary>
@@ -95,8 +98,9 @@ internal static class CommandApplier
 
         ImmutableArray<ObjectChange> changes = refused ? [] : [.. draft.Changes()];
         var outcome = new Outcome(index, draft.Refused is { } why ? new(why, [.. draft.Problems]) : null, refused ? null : stack);
-        return new(Remember(refused ? state with { Index = index } : AuditPlan.Record(draft.Finish(), command, changes), command, outcome),
-            outcome, changes);
+        var audited = refused ? [] : AuditPlan.Plan(state, index, command, changes);
+        var next = refused ? state with { Index = index } : AuditPlan.Record(draft.Finish(), command, audited);
+        return new(Remember(next, command, outcome), outcome, changes) { Audited = audited };
     }
 
     private static ClusterState Remember(ClusterState state, Command command, Outcome outcome) =>

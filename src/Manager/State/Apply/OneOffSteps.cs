@@ -1,6 +1,8 @@
+using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.Users.State;
+using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Manager.State.Apply;
 
@@ -24,6 +26,8 @@ internal static class OneOffSteps
         draft.Put(StoredKinds.OneOffPermits, command.Permit with { Index = draft.Version.Index });
         if (command.Lease is { } lease && draft.State.Users.GetValueOrDefault(command.UserId ?? "") is { } user)
             UserSteps.PutLease(draft, user, lease);
-        draft.RecordChange(new ClientAction("service", "run-command", service.Id.Value, service.Spec.Name));
+        var action = new ClientAction("service", "run-command", service.Id.Value, service.Spec.Name);
+        var hasWords = draft.Has(ClusterCapabilities.AuditWords);
+        draft.RecordChange(hasWords ? action with { Stack = StackNames.FromLabels(service.Spec.Labels), Command = command.Text } : action);
     }
 }

@@ -232,6 +232,9 @@ internal sealed record PermitOneOff(OneOffPermit Permit) : Command
 {
     /// <summary>Null unless the user has a quota.</summary>
     public QuotaLease? Lease { get; init; }
+
+    /// <summary>The masked command, for the audit trail.</summary>
+    public string? Text { get; init; }
 }
 
 /// <summary>Sets and removes variables of a stack.</summary>

@@ -80,6 +80,16 @@ public static class ClusterCapabilities
         StoredProperties = ["Report.Download", "Status.Download", "Report.LateWrites", "Origin.LateWrites", "Status.OvergrownAt"],
     });
 
+    /// <summary>Under an older manager, the audit trail has no stacks or commands, and calls most changes "update".</summary>
+    public static ClusterCapability AuditWords { get; } = Add(new("the audit trail's commands", Release16, CapabilityScope.Managers)
+    {
+        StoredProperties =
+        [
+            "Audit.Command", "Audit.Detail", "Audit.Stack", "Calls[].Command", "Calls[].Detail", "Calls[].Stack",
+            "(kind=one-off-permit).Text",
+        ],
+    });
+
     /// <summary>All nodes in one election have to use the same version.</summary>
     public static ClusterCapability Vrrp2 { get; } = Add(new("version 2 of VRRP", Release16, CapabilityScope.AllNodes));
 

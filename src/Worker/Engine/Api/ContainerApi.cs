@@ -92,6 +92,8 @@ internal sealed class ContainerApi(EngineDependencies parts)
             parts.Images.DemandPlatform(wanted.Image, platform);
         var name = request.Query("name")?.TrimStart('/');
         var made = await parts.Containers.CreateAsync(wanted, name is "" ? null : name, request.Stop);
+        request.Http.Features.Set(
+            new CallProgram([.. wanted.Entrypoint ?? [], .. wanted.Cmd ?? []], []) { ContainerId = made.Id, Image = wanted.Image });
         await request.ReplyAsync(new ContainerCreateReply { Id = made.Id, Warnings = made.Warnings }, 201);
     }
 

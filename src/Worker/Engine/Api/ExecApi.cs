@@ -26,6 +26,7 @@ internal sealed class ExecApi(EngineDependencies parts)
     private async Task CreateAsync(ApiRequest request)
     {
         var wanted = await request.BodyAsync<ExecCreateRequest>();
+        request.Http.Features.Set(new CallProgram(wanted.Cmd, wanted.Env));
         TerminalQuery.Keys(wanted.DetachKeys);
         await request.ReplyAsync(new IdReply { Id = parts.Containers.Execs.Create(request.Argument("id"), wanted) }, 201);
     }

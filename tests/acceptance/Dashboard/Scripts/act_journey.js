@@ -109,6 +109,25 @@ step('files are listed, uploaded and downloaded', async () => {
     assert.equal(fs.readFileSync(await download.path(), 'utf8'), 'some text');
     if (process.env.SHOTS) await page.screenshot({ path: `${process.env.SHOTS}/files.png` });
 });
+step('the audit log has the scale and the terminal, and its filters select by user, stack and time', async () => {
+    await page.goto(new URL('/changes', page.url()).href);
+    const filter = async (label, value, shown) => {
+        await page.getByLabel(label, { exact: true }).fill(value);
+        await page.getByRole('button', { name: 'Filter' }).click();
+        await page.getByText(shown).first().waitFor();
+    };
+    await page.locator('.activity li', { hasText: 'ran a command' }).locator('code', { hasText: 'sh' }).first().waitFor();
+    const [scaled, nothing] = ['scaled: replicas from 1 to 3', 'Nothing recorded.'];
+    await filter('User', 'nobody', nothing);
+    await filter('User', 'root', scaled);
+    await filter('Stack', 'other', nothing);
+    await filter('Stack', '', scaled);
+    await filter('To', '2020-01-01T00:00', nothing);
+    await page.getByText(/orch events --audit --filter user=root --until 20/).waitFor();
+    await page.goBack();
+    await page.getByText(scaled).first().waitFor();
+    if (process.env.SHOTS) await page.screenshot({ path: `${process.env.SHOTS}/audit.png` });
+});
 step('no page had a fault', async () => {
     // The browser notes each refused call, such as that for the log of a task that is gone.
     assert.deepEqual(page.faults.filter((fault) => !/status of 4\d\d|WebSocket connection/.test(fault)), []);

@@ -24,6 +24,7 @@ public sealed class ServiceEntryTests
         Assert.Equal(200, order.Status);
         Assert.DoesNotContain("c2VjcmV0", order.Text, StringComparison.Ordinal);
         Assert.Equal(("user:ci", "run-command", "shop_web"), scene.State.Audit.Records.Select(r => (r.By, r.Action, r.Name)).Last());
+        Assert.Equal(("shop", "sh"), scene.State.Audit.Records.Select(r => (r.Stack, r.Command)).Last());
         await scene.RefusedAsync(
             "PUT", "/orch/stacks/shop", Stack(Service(Backups.Replace("/backups/shop", "/etc", StringComparison.Ordinal))), "backups");
     }

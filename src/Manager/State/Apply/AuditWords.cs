@@ -1,0 +1,101 @@
+using System.Diagnostics;
+using Orchestrator.Manager.Deploys.State;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.Users.State;
+using Orchestrator.Manager.Volumes.State;
+using Orchestrator.Shared.Masking;
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Manager.State.Apply;
+
+/// <summary>Gives a client's change the words of the command that its user has typed, and the stack of its object.</summary>
+/// <remarks>Apply depends on the results, so a change after a release needs a capability.</remarks>
+internal static class AuditWords
+{
+    private const int MaxDetailLength = 256;
+
+    /// <summary>The action of a command that changes no watched object of that type.</summary>
+    /// <param name="before">The state before the entry.</param>
+    internal static ClientAction? Describe(ClusterState before, Command command) => command switch
+    {
+        RemoveStack remove => new("stack", "remove", remove.Name, remove.Name),
+        RepeatDeploy repeat => new("stack", "deploy", repeat.Stack, repeat.Stack) { Detail = "no change" },
+        LogOutUser logout => new("user", "logout", logout.Id, before.Users[logout.Id].User.Spec.Name),
+        _ => null,
+    };
+
+    /// <param name="change">Null for the action of the command itself.</param>
+    internal static ClientAction Reword(ClientAction action, ClusterState before, Command command, ObjectChange? change)
+    {
+        var (verb, detail) = (command, change) switch
+        {
+            (RotateUser, _) => ("rotate", null),
+            (UpdateService { Rollback: true } or RestoreService, { After: Service }) => ("rollback", null),
+            (UpdateService, { Before: Service old, After: Service now }) => DescribeUpdate(old.Spec, now.Spec),
+            (ControlUpdate control, { After: Service }) => (Name(control.Action), null),
+            (UpdateNode, { Before: Node old, After: Node now }) => DescribeUpdate(old.Spec, now.Spec),
+            (UpdateSwarm { Security.Security: var now }, _) when before.Security is { } old => DescribeRotation(old, now),
+            (ResumeSwarm, { After: Swarm }) => ("resume", null),
+            (ChangeStackEnv env, _) => (null, ListNames(env.Change)),
+            _ => default((string?, string?)),
+        };
+        return action with
+        {
+            Action = verb ?? action.Action,
+            Detail = detail ?? action.Detail,
+            Stack = action.Stack ?? FindStack(action, before, change?.After ?? change?.Before),
+        };
+    }
+
+    private static string? FindStack(ClientAction action, ClusterState before, object? changed) => changed switch
+    {
+        Service service => StackNames.FromLabels(service.Spec.Labels),
+        Network network => StackNames.FromLabels(network.Labels),
+        StoredPayload payload => StackNames.FromLabels(payload.Content.Labels),
+        StoredClusterVolume volume => StackNames.FromLabels(volume.Request.Labels),
+        _ => action.Type switch
+        {
+            "stack" => action.Name,
+            "volume" => StackNames.FromName(before, action.Name),
+            _ => null,
+        },
+    };
+
+    private static (string? Verb, string? Detail) DescribeUpdate(ServiceSpec old, ServiceSpec now)
+    {
+        var (from, to) = (old.Mode.Replicated?.Replicas ?? 1, now.Mode.Replicated?.Replicas ?? 1);
+        if (from != to && SpecEquivalence.IsSame(old with { Mode = now.Mode }, now))
+            return ("scale", FormattableString.Invariant($"replicas from {from} to {to}"));
+        var forced = old with { TaskTemplate = old.TaskTemplate with { ForceUpdate = now.TaskTemplate.ForceUpdate } };
+        var isRestart = old.TaskTemplate.ForceUpdate != now.TaskTemplate.ForceUpdate && SpecEquivalence.IsSame(forced, now);
+        return (isRestart ? "restart" : null, null);
+    }
+
+    private static (string? Verb, string? Detail) DescribeUpdate(NodeSpec old, NodeSpec now) => (
+        old.Role == now.Role ? null : now.Role == NodeRole.Manager ? "promote" : "demote",
+        old.Availability == now.Availability ? null : $"availability {now.Availability.ToWireName()}");
+
+    private static (string? Verb, string? Detail) DescribeRotation(ClusterSecurity old, ClusterSecurity now)
+    {
+        (string Name, bool IsReplaced)[] parts =
+        [
+            ("the workers' join token", old.WorkerSecret != now.WorkerSecret),
+            ("the managers' join token", old.ManagerSecret != now.ManagerSecret),
+            ("the unlock key", old.UnlockKey is { } key && now.UnlockKey is { } next && !key.AsSpan().SequenceEqual(next)),
+            ("the CA", old.Rotation is null && now.Rotation is not null),
+        ];
+        var replaced = string.Join(" and ", parts.Where(part => part.IsReplaced).Select(part => part.Name));
+        return replaced.Length > 0 ? ("rotate", replaced) : (null, null);
+    }
+
+    private static string ListNames(StackEnvChange change) =>
+        CommandText.Cut(string.Join(' ', change.Set.Concat(change.Remove).Select(variable => variable.Split('=', 2)[0])), MaxDetailLength);
+
+    private static string Name(UpdateAction action) => action switch
+    {
+        UpdateAction.Pause => "pause",
+        UpdateAction.Resume => "resume",
+        UpdateAction.Promote => "promote",
+        _ => throw new UnreachableException(),
+    };
+}
