@@ -18,11 +18,12 @@ public sealed class ValueMask
     private readonly Dictionary<long, Form[]> forms;
 
     /// <param name="values">A name may have several. A short value counts only in the quotes in which messages repeat it.</param>
-    public ValueMask(IEnumerable<KeyValuePair<string, string>> values) : this(values.SelectMany(ListForms))
+    public ValueMask(IEnumerable<KeyValuePair<string, string>> values) : this([], values)
     {
     }
 
-    private ValueMask(IEnumerable<Form> all) => forms = all
+    private ValueMask(IEnumerable<Form> known, IEnumerable<KeyValuePair<string, string>> values) => forms = known
+        .Concat(values.SelectMany(ListForms))
         .DistinctBy(form => form.Text, StringComparer.Ordinal).OrderByDescending(form => form.Text.Length)
         .GroupBy(form => KeyOf(form.Text)).ToDictionary(same => same.Key, same => same.ToArray());
 
@@ -42,7 +43,7 @@ public sealed class ValueMask
     public static string Reference(string name) => $"${{{name}}}";
 
     /// <summary>A mask with more values. A value that this mask has keeps its name.</summary>
-    public ValueMask With(IEnumerable<KeyValuePair<string, string>> values) => new(AllForms.Concat(values.SelectMany(ListForms)));
+    public ValueMask With(IEnumerable<KeyValuePair<string, string>> values) => new(AllForms, values);
 
     public string Hide(string text) => Scan(text, TextKind.Complete).Shown;
 
