@@ -33,19 +33,23 @@ public sealed class AuditWordsTests : IAsyncLifetime
         Assert.Equal("service scale shop_web|shop|replicas from 1 to 3", Do(Scale(3)));
         Assert.Equal("service rollback shop_web|shop|", Do(Scale(3) with { Rollback = true }));
         var forced = Web.Spec with { TaskTemplate = Web.Spec.TaskTemplate with { ForceUpdate = 1 } };
-        Assert.Equal("service restart shop_web|shop|", Do(new UpdateService(Web.Id, Web.Version.Index, forced)));
+        Assert.Equal("service restart shop_web|shop|", Do(new UpdateService(Web.Id, Web.Version.Index, forced) { At = Scene.Start }));
         var other = Scale(5).Spec with { TaskTemplate = new() { ContainerSpec = new() { Image = "web:2" } } };
-        Assert.Equal("service update shop_web|shop|", Do(new UpdateService(Web.Id, Web.Version.Index, other)));
+        Assert.Equal("service update shop_web|shop|", Do(new UpdateService(Web.Id, Web.Version.Index, other) { At = Scene.Start }));
     }
 
     [Fact]
     public void Other_changes_have_their_words_and_no_value()
     {
-        Assert.Equal("user rotate ci||", Do(new RotateUser("ci", new("token", "certificate"))));
-        Assert.Equal("stack env-set shop|shop|A B", Do(new ChangeStackEnv("shop", new() { Set = ["A=first", "B=second"] })));
-        Assert.Equal("stack remove shop|shop|", Do(new RemoveStack("shop")));
+        Assert.Equal("user rotate ci||", Do(new RotateUser("ci", new("token", "certificate")) { At = Scene.Start }));
+        var set = new ChangeStackEnv("shop", new() { Set = ["A=first", "B=second"] }) { At = Scene.Start };
+        Assert.Equal("stack env-set shop|shop|A B", Do(set));
+        Assert.Equal("stack remove shop|shop|", Do(new RemoveStack("shop") { At = Scene.Start }));
         var node = scene.State.Nodes.Values.First();
-        var drain = new UpdateNode(node.Id, node.Version.Index, node.Spec with { Availability = NodeAvailability.Drain });
+        var drain = new UpdateNode(node.Id, node.Version.Index, node.Spec with { Availability = NodeAvailability.Drain })
+        {
+            At = Scene.Start,
+        };
         Assert.Equal($"node update {node.Description!.Hostname}||availability drain", Do(drain));
     }
 
@@ -54,7 +58,7 @@ public sealed class AuditWordsTests : IAsyncLifetime
     {
         var rules = ApplyRules.GetNumber(new(0, 15, 0));
         var call = new AuditRecord(0, Scene.Start, "root", "container", "exec", "c", "c") { Stack = "shop", Command = "ls", Detail = "x" };
-        scene.Scene.Do(Scale(3) with { At = Scene.Start, By = "root", Rules = rules });
+        scene.Scene.Do(Scale(3) with { By = "root", Rules = rules });
         scene.Scene.Do(new RecordCalls { At = Scene.Start, Calls = [call], Rules = rules });
         var records = scene.State.Audit.Records.TakeLast(2).ToList();
         Assert.Equal(["update", "exec"], records.Select(record => record.Action));
@@ -115,11 +119,11 @@ public sealed class AuditWordsTests : IAsyncLifetime
     }
 
     private UpdateService Scale(ulong replicas) =>
-        new(Web.Id, Web.Version.Index, Web.Spec with { Mode = new() { Replicated = new() { Replicas = replicas } } });
+        new(Web.Id, Web.Version.Index, Web.Spec with { Mode = new() { Replicated = new() { Replicas = replicas } } }) { At = Scene.Start };
 
     private string Do(Command command)
     {
-        Assert.Null(scene.Do(command with { At = scene.Scene.Now, By = "root" }).Refusal);
+        Assert.Null(scene.Do(command with { By = "root" }).Refusal);
         var record = scene.State.Audit.Records.Last();
         return $"{record.Type} {record.Action} {record.Name}|{record.Stack}|{record.Detail}";
     }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Orchestrator.Manager.Backups.State;
 using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.Users.State;
