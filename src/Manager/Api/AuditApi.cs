@@ -1,5 +1,6 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Model.Users;
 
 namespace Orchestrator.Manager.Api;
 
@@ -13,6 +14,10 @@ internal sealed class AuditApi(ClusterAccess access)
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
     internal void Map(ApiRouter router) => router.Map("GET", "/orch/audit", Permission.ReadCluster, ListAsync);
+
+    /// <summary>A group's user finds the records of all its members, and a member's address only its own.</summary>
+    private static bool IsBy(string client, string name) => client == name || ClusterUser.FindName(client) == name
+        || client.EndsWith($":{name}", StringComparison.Ordinal) || client.EndsWith($"/{name}", StringComparison.Ordinal);
 
     private async Task ListAsync(ApiRequest request)
     {
@@ -39,7 +44,7 @@ internal sealed class AuditApi(ClusterAccess access)
         }
 
         bool Matches(AuditRecord record) => !(record.At < since) && !(record.At > until)
-            && filters.Any("user", name => record.By == name || record.By == $"user:{name}")
+            && filters.Any("user", name => IsBy(record.By, name))
             && filters.Any("stack", name => record.Stack == name);
     }
 }

@@ -26,9 +26,10 @@ public sealed class AuditSubjects(Func<ICluster?> cluster, Func<string, CallSubj
         return local is null ? Find(state, kind, reference) : local with { Stack = FindTask(state, local.Name)?.Stack ?? local.Stack };
     }
 
-    /// <summary>A mistyped name is no refusal, and neither is a client's search for the kind of one of the deployer's own names.</summary>
+    /// <summary>A mistyped name is no refusal, and neither is a client's search for the kind of a name that the deployer sees.</summary>
     public bool IsHidden(UserSpec deployer, string reference) => reference.Length > 0 && cluster()?.Current is { } state
-        && (Has(state, reference) || findLocal(reference) is not null) && !Has(DeployerView.Build(state, deployer), reference);
+        && (Has(state, reference) || findLocal(reference) is not null)
+        && !Has(DeployerView.BuildWithViewed(state, deployer), reference);
 
     private static bool Has(ClusterState state, string reference) =>
         state.ServiceIndex.Named(reference) is not null || ClusterLookup.ServicesWithIdPrefix(state, reference).Any()

@@ -14,6 +14,9 @@ internal sealed record AuditRecord(ulong Index, DateTimeOffset At, string By, st
     /// <summary>The action of a call that was refused.</summary>
     internal const string Refuse = "refuse";
 
+    /// <summary>Begins the name of a person whom the provider knows, and whose login was refused.</summary>
+    internal const string StrangerPrefix = "oidc:";
+
     /// <inheritdoc cref="Commands.Command.ClientAddress"/>
     public string? ClientAddress { get; init; }
 
@@ -30,7 +33,10 @@ internal sealed record AuditRecord(ulong Index, DateTimeOffset At, string By, st
     public string? Detail { get; init; }
 
     /// <summary>The share of the trail that it takes from: its client's refusals, or that client's other records.</summary>
-    internal string Owner => Action == Refuse ? $"{By}\n{Refuse}" : By;
+    /// <remarks>A public provider has any number of people without a user, so they have one share together.</remarks>
+    internal string Owner => By.StartsWith(StrangerPrefix, StringComparison.Ordinal) ? StrangerPrefix
+        : Action == Refuse ? $"{By}\n{Refuse}"
+        : By;
 }
 
 /// <summary>A client's action that changes no watched object, for the audit trail. See <see cref="AuditRecord"/>.</summary>

@@ -10,6 +10,7 @@ import { dotted, errorNote, nodeLink } from './layout.js';
 import { time } from './time.js';
 
 const verbs = {
+    login: 'logged in',
     create: 'created', update: 'updated', remove: 'removed', move: 'moved', backup: 'backup started', restore: 'restored',
     verify: 'test restore started', deploy: 'deployed', rollback: 'rolled back', push: 'pushed',
     'cancel-restore': 'restore cancelled', abandon: 'abandoned', run: 'run started', rebalance: 'started', 'rebalance-cancel': 'cancelled',

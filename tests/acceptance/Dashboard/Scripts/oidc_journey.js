@@ -148,8 +148,8 @@ step('a terminal without a browser has a code confirmed', async () => {
 });
 
 step('the audit log names each person', async () => {
-    await eventually('the refusal', async () => /ann@shop.example#unverified/.test(await admin('events --audit --since 1h --until 0s')), timeout);
-    await admin('events --audit --since 1h --until 0s', /login.*user:dev\/bob@shop.example[^]*secret create.*user:dev\/bob@shop.example/);
+    await admin('events --audit --filter type=api', /by=oidc:ann@shop.example#unverified/);
+    await admin('events --audit --filter user=bob@shop.example', /user login .*address=192.168.200.1, by=user:dev\/bob[^]*secret create/);
 });
 
 step('a logout ends only that session', async () => {

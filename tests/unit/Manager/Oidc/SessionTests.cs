@@ -120,6 +120,34 @@ public sealed class SessionTests
         Assert.Equal([(bob.CallerName, bob.ValidUntil)], tokens.Select(token => (token.Id, token.ExpiresAt)).Distinct());
     }
 
+    [Theory]
+    [InlineData("dev", 2)]
+    [InlineData("bob@shop.example", 1)]
+    [InlineData("dev/bob@shop.example", 1)]
+    [InlineData("shop.example", 0)]
+    public async Task The_audit_log_finds_a_login_by_its_user_and_by_its_person(string name, int expected)
+    {
+        var scene = await OidcScene.CreateAsync();
+        foreach (var address in (string[])["bob@shop.example", "kim@shop.example"])
+        {
+            scene.Become(address, "developers");
+            await scene.LogInAsync();
+        }
+
+        var log = await scene.Users.AdminAsync("GET", $"/orch/audit?filters={{\"user\":[\"{name}\"],\"event\":[\"login\"]}}");
+        Assert.Equal(expected, log.Text.Split('\n', StringSplitOptions.RemoveEmptyEntries).Length);
+    }
+
+    [Fact]
+    public void Refused_strangers_push_no_users_record_out_of_the_audit_log()
+    {
+        AuditRecord Record(string by, string action) => new(1, Scene.Start, by, "user", action, "id", "name");
+        var strangers = Enumerable.Range(0, AuditTrail.Capacity).Select(number => Record($"oidc:{number}@mail.example", AuditRecord.Refuse));
+        var trail = strangers.Prepend(Record("user:ann", "login")).Prepend(Record("user:ann", "create"))
+            .Aggregate(AuditTrail.Empty, (all, record) => all.Add(record));
+        Assert.Equal(2, trail.Records.Count(record => record.By == "user:ann"));
+    }
+
     [Fact]
     public async Task A_members_changes_count_as_those_of_a_deployer()
     {
