@@ -10,12 +10,11 @@ import { dotted, errorNote, nodeLink } from './layout.js';
 import { time } from './time.js';
 
 const verbs = {
-    login: 'logged in',
     create: 'created', update: 'updated', remove: 'removed', move: 'moved', backup: 'backup started', restore: 'restored',
     verify: 'test restore started', deploy: 'deployed', rollback: 'rolled back', push: 'pushed',
     'cancel-restore': 'restore cancelled', abandon: 'abandoned', run: 'run started', rebalance: 'started', 'rebalance-cancel': 'cancelled',
     scale: 'scaled', restart: 'restarted', rotate: 'rotated', pause: 'paused', resume: 'resumed', promote: 'promoted', demote: 'demoted',
-    start: 'started', stop: 'stopped', kill: 'killed', build: 'built', logout: 'logged out', refuse: 'refused',
+    start: 'started', stop: 'stopped', kill: 'killed', build: 'built', login: 'logged in', logout: 'logged out', refuse: 'refused',
     exec: 'ran a command', 'run-command': 'ran a command', forward: 'port forwarded', 'copy-to': 'files copied in',
     'copy-from': 'files copied out', 'env-set': 'variables set', 'env-remove': 'variables removed',
 };
