@@ -81,6 +81,19 @@ public sealed class AuditWordsTests : IAsyncLifetime
         Assert.Equal(names, string.Join(' ', found));
     }
 
+    [Fact]
+    public async Task A_followed_trail_has_each_matching_record_once_also_a_later_one()
+    {
+        var now = TimeProvider.System.GetUtcNow();
+        Do(Scale(2) with { At = now });
+        var query = FormattableString.Invariant($"follow=1&until={now.ToUnixTimeSeconds() + 4}");
+        var following = scene.AdminAsync("GET", $"/orch/audit?{query}&filters={Uri.EscapeDataString("""{"user":["root"]}""")}");
+        Do(Scale(3) with { At = now });
+        var lines = (await following).Text.Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        Assert.Equal(2, lines.Length);
+        Assert.Contains("from 2 to 3", lines[1], StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(1UL, true)]
     [InlineData(2UL, false)]

@@ -36,7 +36,7 @@ function describe({ type, action, id, name, command, detail, version, isUndone }
         : type === 'volume' && action !== 'remove' ? h('a', { href: volumePath(name) }, name)
         : action.startsWith('rebalance') ? h('b', 'Rebalancing')
         : h('b', type === 'swarm' ? 'Cluster settings' : name || type);
-    const settings = action === 'update' ? (version?.Changes?.[0]?.Settings ?? []).map(describeSetting) : [];
+    const settings = ['update', 'rollback'].includes(action) ? (version?.Changes?.[0]?.Settings ?? []).map(describeSetting) : [];
     const verb = version?.Cause === 'rollback' ? 'rolled back' : type === 'node' && action === 'create' ? 'joined'
         : verbs[action] ?? action;
     return [

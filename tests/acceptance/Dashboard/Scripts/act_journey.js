@@ -113,7 +113,7 @@ step('the audit log has the scale and the terminal, and its filters select by us
     await page.goto(new URL('/changes', page.url()).href);
     const filter = async (label, value, shown) => {
         await page.getByLabel(label, { exact: true }).fill(value);
-        await page.getByRole('button', { name: 'Filter' }).click();
+        await page.getByRole('button', { name: 'Filter', exact: true }).click();
         await page.getByText(shown).first().waitFor();
     };
     await page.locator('.activity li', { hasText: 'ran a command' }).locator('code', { hasText: 'sh' }).first().waitFor();
