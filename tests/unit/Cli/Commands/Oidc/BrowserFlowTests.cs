@@ -1,10 +1,11 @@
+using System.IO.Pipelines;
 using System.Net;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Logging.Abstractions;
+using Orchestrator.Cli.Commands;
 using Orchestrator.Cli.Commands.Oidc;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model.Oidc;
-using Shell = Orchestrator.Cli.Commands.Shell;
 
 namespace Orchestrator.Tests.Unit.Cli.Commands.Oidc;
 
@@ -24,9 +25,11 @@ public sealed class BrowserFlowTests
         await using var dashboard = await HttpHost.StartAsync(
             server => server.Listen(IPAddress.Loopback, 0, own => endpoint = own), CreateRouter().DispatchAsync,
             NullLoggerFactory.Instance, Stop);
+        var messages = new Pipe();
+        await using var error = new StreamWriter(messages.Writer.AsStream()) { AutoFlush = true };
         var shell = new Shell
         {
-            Out = new(TextWriter.Null), Error = new(TextWriter.Null), OpenInput = () => Stream.Null, RawOut = Stream.Null,
+            Out = new(TextWriter.Null), Error = new(error), OpenInput = () => Stream.Null, RawOut = Stream.Null,
             RawError = Stream.Null, Environment = new Dictionary<string, string> { ["BROWSER"] = "/bin/true" }, Folder = "/",
             Time = TimeProvider.System,
         };
@@ -35,12 +38,9 @@ public sealed class BrowserFlowTests
 
         var login = new BrowserFlow(shell).RunAsync(site, null, Stop);
         var callback = $"http://127.0.0.1:{await port.Task}/{Uri.EscapeDataString(other ?? site.Host)}";
-        await Support.Shell.EventuallyAsync("the callback", async () =>
-        {
-            await Assert.ThrowsAsync<HttpRequestException>(() => browser.GetStringAsync($"{callback}?state=forged&code=forged", Stop));
-            using var response = await browser.GetAsync($"{callback}?state=own&code=real", Stop);
-            return response.IsSuccessStatusCode;
-        }, isTaken => isTaken);
+        await messages.Reader.ReadAsync(Stop); // the provider's address
+        await Assert.ThrowsAsync<HttpRequestException>(() => browser.GetStringAsync($"{callback}?state=forged&code=forged", Stop));
+        await browser.GetStringAsync($"{callback}?state=own&code=real", Stop);
 
         Assert.Equal(isSent, await Record.ExceptionAsync(() => login) is null);
         Assert.Equal(isSent ? ["real"] : [], codes);
