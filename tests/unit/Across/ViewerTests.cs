@@ -74,7 +74,7 @@ public sealed class ViewerTests
             // names of secrets
             "VolumeBackupPolicy.Password", "VolumeBackupPolicy.Env", "ClusterVolumeSecret.Key", "ClusterVolumeSecret.Secret",
             "SecretReference.SecretID", "SecretReference.SecretName", "HttpRoute.Key", "BasicAuthConfig.Secret",
-            "AcmeConfig.DnsEnv", "AcmeConfig.EabKey",
+            "AcmeConfig.DnsEnv", "AcmeConfig.EabKey", "OidcConfig.Secret",
 
             // public, or never stored
             "TlsInfo.CertIssuerPublicKey", "NodeDescription.TunnelKey", "ContainerNetworkSettings.SandboxKey", "ImageInspect.Author",

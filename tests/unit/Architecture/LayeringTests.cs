@@ -182,6 +182,7 @@ public sealed partial class LayeringTests
     [InlineData("Backups")]
     [InlineData("SharedFolders")]
     [InlineData("Disks")]
+    [InlineData("Oidc/State")]
     [InlineData("Preemption/Scheduling")]
     [InlineData("Preemption/State")]
     [InlineData("Previews")]
@@ -225,8 +226,8 @@ public sealed partial class LayeringTests
     private static string InRules(string name) => RuleFolder().Replace(name, "Orchestrator.Shared.Rules.");
 
     [GeneratedRegex(
-        @"^Orchestrator\.Manager\.(?<subject>Access|Backups|Deploys|Disks|Moves|Preemption|Previews|ProjectFiles|Routes|SharedFolders"
-        + @"|Standbys|Users|Volumes)\."
+        @"^Orchestrator\.Manager\.(?<subject>Access|Backups|Deploys|Disks|Moves|Oidc|Preemption|Previews|ProjectFiles|Routes"
+        + @"|SharedFolders|Standbys|Users|Volumes)\."
         + @"((?<layer>Acme|Api|Changes|Csi|Dispatch|DnsRecords|Leadership|Orchestration|Problems|Resolution|Scheduling|State)\.)?",
         RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex SubjectLayer();
