@@ -21,6 +21,9 @@ public sealed record DaemonClient(
     /// </summary>
     public Action<string?> ActAs { get; init; } = _ => { };
 
+    /// <summary>Names the browser's address in all further calls of this asynchronous flow, for the audit trail.</summary>
+    public Action<string> ActFrom { get; init; } = _ => { };
+
     /// <summary>Asks the daemon for the caller's name and rights; null if it does not know the caller.</summary>
     public Func<CancellationToken, Task<UserSpec?>> IdentifyAsync { get; init; } = _ => Task.FromResult<UserSpec?>(null);
 }

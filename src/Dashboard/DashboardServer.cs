@@ -71,6 +71,7 @@ public sealed class DashboardServer : IAsyncDisposable
         return async http =>
         {
             daemon.ActAs(UserToken.Prefix);
+            daemon.ActFrom(CallAudit.FindAddress(http));
             await serve(http);
         };
     }

@@ -19,7 +19,7 @@ internal sealed class EngineClient : IDisposable
 {
     private readonly BlockingHttpClient wire;
     private readonly EngineTls[] managers;
-    private readonly AsyncLocal<string?> actingToken = new();
+    private readonly AsyncLocal<string?> actingToken = new(), actingAddress = new();
     private readonly EngineSsh? ssh;
     private readonly Lock guard = new();
     private readonly PrefetchedResponses prefetched;
@@ -59,16 +59,16 @@ internal sealed class EngineClient : IDisposable
     /// </summary>
     internal string? ActingToken { get => actingToken.Value; set => actingToken.Value = value; }
 
+    /// <summary>The same for the address of that user's browser.</summary>
+    internal string? ActingAddress { get => actingAddress.Value; set => actingAddress.Value = value; }
+
     /// <summary>Every call asks the daemon to hide what it hides from viewers.</summary>
     internal bool IsRedacted { get; set; }
 
     /// <summary>A daemon before <see cref="OldestRelease"/> is not refused. Only an upgrade has a reason to call one.</summary>
     internal bool AcceptsOutdated { get; set; }
 
-    private string? Authorization => (ActingToken ?? Address.Token?.Text) is { } token ? $"Bearer {token}" : null;
-
-    private string AccessLines =>
-        (Authorization is { } value ? $"Authorization: {value}\r\n" : "") + (IsRedacted ? $"{ApiRequest.RedactHeader}: 1\r\n" : "");
+    private AccessHeaders Access => new(ActingToken ?? Address.Token?.Text, ActingAddress, IsRedacted);
 
     public void Dispose()
     {
@@ -94,7 +94,7 @@ internal sealed class EngineClient : IDisposable
         BufferedResponse Fetch(GetRequest request)
         {
             var client = new BlockingHttpClient(Dial);
-            var headers = AccessLines + request.Credentials?.Line;
+            var headers = Access.Lines + request.Credentials?.Line;
             var response = TranslateErrors(() => client.Send(HttpMethod.Get, request.Path, null, stop, headers));
             finished.Enqueue(client);
             return response;
@@ -146,7 +146,7 @@ internal sealed class EngineClient : IDisposable
         {
             prefetched.Clear();
             var request = BlockingHttpClient.Request(
-                HttpMethod.Post, path, archive, AccessLines + credentials.Line, "application/x-tar");
+                HttpMethod.Post, path, archive, Access.Lines + credentials.Line, "application/x-tar");
             var (wireResponse, refusal) = StreamingResponse.Open(Dial(stop), request, stop);
             Trace?.Invoke($"POST {path}: {(wireResponse is null ? refusal.Status : 200)}");
             return wireResponse ?? throw Error(refusal.Status, refusal.Reason, refusal.Body);
@@ -155,7 +155,7 @@ internal sealed class EngineClient : IDisposable
     /// <summary>A call after which the connection carries a program's stdio instead of HTTP.</summary>
     internal Task<UpgradedConnection> HijackAsync(string path, byte[] body, CancellationToken stop) => AsTask(() => TranslateErrors(() =>
     {
-        var (connection, refusal) = UpgradedConnection.Open(Dial(stop), path, body, stop, AccessLines);
+        var (connection, refusal) = UpgradedConnection.Open(Dial(stop), path, body, stop, Access.Lines);
         Trace?.Invoke($"POST {path}: {refusal.Status}");
         return connection ?? throw Error(refusal.Status, refusal.Reason, refusal.Body);
     }));
@@ -230,7 +230,7 @@ internal sealed class EngineClient : IDisposable
     private byte[] Send(HttpMethod method, string path, byte[]? body, CancellationToken stop, RegistryHeader? credentials = null)
     {
         var wireResponse = prefetched.Take(method, new(path, credentials))
-            ?? TranslateErrors(() => wire.Send(method, path, body, stop, AccessLines + credentials?.Line));
+            ?? TranslateErrors(() => wire.Send(method, path, body, stop, Access.Lines + credentials?.Line));
         Trace?.Invoke($"{method} {path}: {wireResponse.Status}");
         if (FindOutdated(wireResponse.Server, method, path, wireResponse.Status) is { } outdated)
             throw outdated;
@@ -279,10 +279,7 @@ internal sealed class EngineClient : IDisposable
         using var request = new HttpRequestMessage(method, path) { Content = body };
         if (credentials is not null)
             request.Headers.Add(credentials.Name, credentials.Value);
-        if (Authorization is { } authorization)
-            request.Headers.TryAddWithoutValidation("Authorization", authorization);
-        if (IsRedacted)
-            request.Headers.Add(ApiRequest.RedactHeader, "1");
+        Access.AddTo(request);
         HttpResponseMessage response;
         try
         {

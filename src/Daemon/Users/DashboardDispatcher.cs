@@ -31,6 +31,8 @@ internal sealed class DashboardDispatcher(
             return api(http);
         if (http.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } limit)
             limit.MaxRequestBodySize = MaxBodyBytes;
+        if (UserAccess.IsNodeAddress(requireCluster().Current, CallAudit.FindAddress(http)))
+            CallAudit.AdoptClientAddress(http);
         return LazyInitializer.EnsureInitialized(ref dashboard, () => Start(create))(http);
     };
 

@@ -6,7 +6,6 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.Users.Api;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Oidc;
 using Orchestrator.Shared.Model.Users;
 
 namespace Orchestrator.Daemon.Users;
@@ -27,7 +26,13 @@ internal sealed class UserAuthenticator(
     private const string Scheme = "Bearer ";
 
     /// <summary>Serves a client that is an admin by its way in. With a token it has only that user's rights.</summary>
-    internal Task ServeTrustedAsync(HttpContext http) => TakeToken(http) is { } token ? ServeAsync(http, token) : next(http);
+    internal Task ServeTrustedAsync(HttpContext http)
+    {
+        if (TakeToken(http) is not { } token)
+            return next(http);
+        CallAudit.AdoptClientAddress(http); // the managers' dashboard calls through the socket
+        return ServeAsync(http, token);
+    }
 
     /// <summary>Serves a client at the users' port, which needs a token or a user's certificate.</summary>
     internal Task ServeUserAsync(HttpContext http) =>
@@ -48,11 +53,6 @@ internal sealed class UserAuthenticator(
 
     private static Credential? ReadCertificate(HttpContext http) =>
         http.Features.Get<ITlsConnectionFeature>()?.ClientCertificate is { } certificate ? new(UserAccess.Hash(certificate), false) : null;
-
-    /// <summary>The end of a refusal. The cluster forgets a session that has ended, so an unknown credential may be one.</summary>
-    private static string AdviseLogin(ICluster cluster) => cluster.Current.Swarm?.Spec is { Oidc: not null, Proxy: { } proxy }
-        ? $". Single sign-on lasts {UserSession.Lifetime.TotalHours:0} hours: run \"orch user login {proxy.DashboardAddress}\""
-        : "";
 
     private static Task RefuseAsync(HttpContext http, int status, string message)
     {
@@ -83,14 +83,17 @@ internal sealed class UserAuthenticator(
         if (user is null)
         {
             var kind = credential.IsToken ? "token" : "certificate";
+
+            // The cluster forgets a session that has ended, so an unknown credential may be one.
+            var advice = AdviseLogin() is { } login ? $". If it came from a login, that has ended: {login}" : "";
             await RefuseAsync(http, CallAudit.Unknown,
-                $"the {kind} is not that of a user of this cluster: the user was removed, or got new credentials{AdviseLogin(cluster)}");
+                $"the {kind} is not that of a user of this cluster: the user was removed, or got new credentials{advice}");
             return;
         }
 
         if (FindExpiry(user) is { } expiry)
         {
-            await RefuseAsync(http, user.CallerName, expiry + (user.Session?.Until <= time.GetUtcNow() ? AdviseLogin(cluster) : ""));
+            await RefuseAsync(http, user.CallerName, expiry);
             return;
         }
 
@@ -117,7 +120,12 @@ internal sealed class UserAuthenticator(
 
     /// <summary>The reason for refusing a user or a session that has expired; otherwise null.</summary>
     private string? FindExpiry(ClusterUser user) => user.Spec.ExpiresAt <= time.GetUtcNow() ? user.Spec.ExplainExpired()
-        : user.Session?.Until <= time.GetUtcNow() ? $"the login expired at {user.Session.Until.UtcDateTime:u}"
+        : user.Session?.Until <= time.GetUtcNow() ? $"the login expired at {user.Session.Until.UtcDateTime:u}: {AdviseLogin()}"
+        : null;
+
+    /// <summary>Null without single sign-on.</summary>
+    private string? AdviseLogin() => requireCluster().Current.Swarm?.Spec is { Oidc: not null, Proxy: { } proxy }
+        ? $"run \"orch user login {proxy.DashboardAddress}\""
         : null;
 
     private async Task WatchAsync(HttpContext http, Credential credential, ClusterUser user, CancellationToken over)

@@ -15,9 +15,14 @@ internal sealed class AuditApi(ClusterAccess access)
 
     internal void Map(ApiRouter router) => router.Map("GET", "/orch/audit", Permission.ReadCluster, ListAsync);
 
-    /// <summary>A group's user finds the records of all its members, and a member's address only its own.</summary>
-    private static bool IsBy(string client, string name) => client == name || ClusterUser.FindName(client) == name
-        || client.EndsWith($":{name}", StringComparison.Ordinal) || client.EndsWith($"/{name}", StringComparison.Ordinal);
+    /// <summary>A group's user finds the records of all its members, and a person's address only that person's.</summary>
+    private static bool IsBy(ClusterState state, string client, string name)
+    {
+        var user = ClusterUser.FindName(client);
+        var isOwnUser = client == ClusterUser.CallerPrefix + user && state.UserNamed(user!)?.User.Spec.Oidc == name;
+        var isNamed = client.EndsWith($":{name}", StringComparison.Ordinal) || client.EndsWith($"/{name}", StringComparison.Ordinal);
+        return client == name || user == name || isOwnUser || isNamed;
+    }
 
     private async Task ListAsync(ApiRequest request)
     {
@@ -44,7 +49,7 @@ internal sealed class AuditApi(ClusterAccess access)
         }
 
         bool Matches(AuditRecord record) => !(record.At < since) && !(record.At > until)
-            && filters.Any("user", name => IsBy(record.By, name))
+            && filters.Any("user", name => IsBy(access.State, record.By, name))
             && filters.Any("stack", name => record.Stack == name);
     }
 }

@@ -1,3 +1,4 @@
+using System.Net;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Shared.Masking;
@@ -11,6 +12,9 @@ public sealed class CallAudit(ILogger log, TimeProvider time)
 {
     /// <summary>The name of a client whose credentials are not those of any user.</summary>
     public const string Unknown = "unknown";
+
+    /// <summary>The address of the client for which a proxy or the dashboard calls.</summary>
+    public const string ClientAddressHeader = "X-Real-Ip";
 
     private const int MaxTextLength = 256;
 
@@ -38,6 +42,13 @@ public sealed class CallAudit(ILogger log, TimeProvider time)
     public static string FindAddress(HttpContext http) => http.Connection.RemoteIpAddress is { } address
         ? (address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address).ToString()
         : "local";
+
+    /// <summary>Makes <see cref="ClientAddressHeader"/> the call's address. The caller has checked that the peer may say that.</summary>
+    public static void AdoptClientAddress(HttpContext http)
+    {
+        if (IPAddress.TryParse(http.Request.Headers[ClientAddressHeader].ToString(), out var client))
+            http.Connection.RemoteIpAddress = client;
+    }
 
     /// <summary>Records a call that is refused before it reaches a route.</summary>
     public void RecordRefusal(HttpContext http, string client) =>

@@ -61,7 +61,14 @@ internal static class Features
             Sync(lab => Assert.Equal((true, 1), (lab.State.Lifetimes.ContainsKey("app"), Running(lab).Count)))),
         new("who may connect", lab => lab.DeployAsync($"web: {{{Sleeper}}}, db: {{{Sleeper}, x-orch: {{allow: [web]}}}}"), Sync(IsClosed)),
         new("priority", PreemptAsync, Sync(HasItsRoom)),
-        new("single sign-on", LogInAsync, Sync(HasItsSession)),
+        new("single sign-on", LogInAsync, Sync(HasItsSession))
+        {
+            CheckPausedAsync = Sync(lab =>
+            {
+                Assert.Null(UserAccess.FindUser(lab.State, "token", isToken: true));
+                BeginSession(lab);
+            }),
+        },
     ];
 
     /// <summary>The containers of the stack <c>app</c> on all hosts that are on, whatever the managers believe.</summary>
@@ -207,9 +214,15 @@ internal static class Features
         lab.Apply(new UpdateSwarm(swarm.Version.Index, spec) { At = lab.Now });
         var dev = new UserSpec { Name = "dev", OidcGroup = "developers" };
         lab.Apply(new CreateUser("dev", dev, new("", ""), new("ca", "certificate", "key", "key")) { At = lab.Now });
-        var session = new UserSession("bob@shop.example", lab.Now + UserSession.Lifetime, "token", "certificate");
-        lab.Apply(new BeginSession("dev", lab.State.Users["dev"].User.Version.Index, provider.Registration, session) { At = lab.Now });
+        BeginSession(lab);
         await lab.DeployWebAsync();
+    }
+
+    private static void BeginSession(AdviceLab lab)
+    {
+        var (version, provider) = (lab.State.Users["dev"].User.Version.Index, lab.State.Swarm!.Spec.Oidc!);
+        var session = new UserSession("bob@shop.example", lab.Now + UserSession.Lifetime, "token", "certificate");
+        lab.Apply(new BeginSession("dev", version, provider.Registration, session) { At = lab.Now });
     }
 
     private static void HasItsSession(AdviceLab lab) => Assert.Equal(

@@ -116,6 +116,10 @@ public sealed class AuditWordsTests : IAsyncLifetime
     [InlineData("tool --password '(hidden)' --no-password ls", "tool", "--password", "abc", "--no-password", "ls")]
     [InlineData(
         "'PGPASSWORD=(hidden) tool --token (hidden) --env=API_KEY=(hidden) a=b'", "PGPASSWORD='a b' tool --token c --env=API_KEY=d a=b")]
+    [InlineData("psql -c 'delete from t where key=5'", "psql", "-c", "delete from t where key=5")]
+    [InlineData("tool --keys-only orders --password-stdin file", "tool", "--keys-only", "orders", "--password-stdin", "file")]
+    [InlineData("curl https://example.test:8080/a@b", "curl", "https://example.test:8080/a@b")]
+    [InlineData("env 'TOKEN=(hidden)' sh -ec 'TOKEN=(hidden) ls'", "env", "TOKEN=a b c", "sh", "-ec", "TOKEN=a ls")]
     [InlineData("'alter user app password (hidden)'", "alter user app password 'abc'")]
     [InlineData("'PASSWORD=$(cat file) tool --password-file=/run/x'", "PASSWORD=$(cat file) tool --password-file=/run/x")]
     [InlineData(@"echo 'a'$'\n''b'$'\u001b'''", "echo", "a\nb\u001b")]

@@ -104,6 +104,7 @@ internal static class DashboardCommand
         async (path, body, stop) => (await client.HijackAsync(path, body, stop)).Stream)
     {
         ActAs = token => client.ActingToken = token,
+        ActFrom = address => client.ActingAddress = address,
         IdentifyAsync = stop => IdentifyAsync(client, stop),
     };
 

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Users;
 
 namespace Orchestrator.Cli.Commands.Oidc;
@@ -28,6 +29,11 @@ internal sealed class UserOidcFlags
         (true, false) => [$"{old.Name} has no token yet: run \"orch user rotate {old.Name}\"."],
         _ => [],
     };
+
+    internal static string DescribeLogin(string user, SwarmSpec cluster) => cluster is { Oidc: not null, Proxy.DashboardAddress: var host }
+        ? $"{user} has no token. It logs in at https://{host}, or with \"orch user login {host}\"."
+        : $"{user} has no token, and single sign-on is off. For a token, first run "
+            + $"\"orch user update {user} --oidc {Off} --oidc-group {Off}\".";
 
     /// <summary>Whether a spec that is sent names an address or a group.</summary>
     internal static bool Admits(UserSpec sent) => sent is { Oidc.Length: > 0 } or { OidcGroup.Length: > 0 };

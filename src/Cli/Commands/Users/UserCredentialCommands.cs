@@ -101,8 +101,7 @@ internal static class UserCredentialCommands
 
         if (credentials is null)
         {
-            var dashboard = (await call.Client.GetAsync<Swarm>("/swarm", stop)).Spec.Proxy?.DashboardAddress;
-            await call.WarnAsync([$"{name} has no token. It logs in at https://{dashboard}, or with \"orch user login {dashboard}\"."]);
+            await call.WarnAsync([UserOidcFlags.DescribeLogin(name, (await call.Client.GetAsync<Swarm>("/swarm", stop)).Spec)]);
             return 0;
         }
 

@@ -1,3 +1,4 @@
+using Orchestrator.Manager.Oidc.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Nodes;
@@ -17,6 +18,7 @@ public static class PauseSteps
         draft.Record(draft.Swarm! with { IsPaused = true, RepositoryCreator = null });
         foreach (var other in draft.Nodes.Keys.Where(id => id != self).ToList())
             NodeSteps.SetState(draft, new(other, NodeState.Down, NodeLoss.Unheard, draft.At) { At = draft.At });
+        SessionSteps.EndAll(draft); // some may have been ended since the backup
         SkipDueRuns(draft);
     }
 

@@ -1,8 +1,6 @@
-using System.Net;
 using System.Text;
 using Duende.IdentityModel;
 using Duende.IdentityModel.Client;
-using Microsoft.AspNetCore.Http;
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.Oidc.State;
 using Orchestrator.Manager.State;
@@ -48,15 +46,6 @@ public sealed class OidcApi(Func<ICluster> requireCluster, Func<NodeId> self, Ca
             : await provider.AuthorizeAsync(scope, RedirectUri(request), wanted.Port, request.Stop);
     }
 
-    /// <summary>The audit trail gets the person's address instead of the proxy's. Only a node's word for it counts.</summary>
-    private static void AdoptClientAddress(HttpContext http, ClusterState state)
-    {
-        var peer = CallAudit.FindAddress(http);
-        var isFromNode = state.Nodes.Values.Any(node => node.Status.Addr == peer);
-        if (isFromNode && IPAddress.TryParse(http.Request.Headers["X-Real-Ip"].ToString(), out var client))
-            http.Connection.RemoteIpAddress = client;
-    }
-
     private string? FindProvider() => requireCluster().Current.Swarm?.Spec.Oidc is { } config ? new Uri(config.Issuer).Host : null;
 
     /// <summary>Asks the leader first, so that a cluster without one uses up no code.</summary>
@@ -93,7 +82,6 @@ public sealed class OidcApi(Func<ICluster> requireCluster, Func<NodeId> self, Ca
         if (tokens.IsError)
             return new() { IsTooFrequent = tokens.Error == OidcConstants.TokenErrors.SlowDown };
         var identity = await IdentifyAsync(state, provider, grant, tokens, request.Stop);
-        AdoptClientAddress(request.Http, state);
         var plan = LoginPlan.Create(state.Users.Values.Select(stored => stored.User), identity, grant.User, time.GetUtcNow());
         if (plan.Refusal is { } refusal)
         {

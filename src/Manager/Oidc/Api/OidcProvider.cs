@@ -163,7 +163,7 @@ internal sealed class OidcProvider(OidcConfig config, string? secret, HttpMessag
         var reason = response.Exception?.GetBaseException().Message
             ?? (refusal is null ? response.Error : $"{refusal} {response.TryGet(OidcConstants.TokenResponse.ErrorDescription)}".TrimEnd());
         var advice = response.Exception is HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError }
-            ? " (a provider with a CA of its own needs \"orch swarm update --oidc-ca FILE\")"
+            ? " (if it has a CA of its own, an admin adds --oidc-ca FILE to the flags that name it)"
             : "";
         var status = refusal is null || (int)response.HttpStatusCode >= 500 ? 502 : 403;
         throw new ApiException(status, ControlCharacters.Escape($"the provider {config.Issuer} did not {purpose}: {reason}{advice}"));

@@ -39,8 +39,12 @@ internal static class SessionSteps
     /// <summary>Follows a change of the cluster's settings.</summary>
     internal static void EndAllOfFormerProvider(Draft draft, OidcConfig? former)
     {
-        if (former?.Registration == draft.Swarm?.Spec.Oidc?.Registration)
-            return;
+        if (former?.Registration != draft.Swarm?.Spec.Oidc?.Registration)
+            EndAll(draft);
+    }
+
+    internal static void EndAll(Draft draft)
+    {
         foreach (var stored in draft.State.Users.Values.Where(stored => stored.Login.Sessions is not null))
             Put(draft, stored, []);
     }

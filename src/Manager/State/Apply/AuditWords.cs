@@ -6,6 +6,7 @@ using Orchestrator.Manager.Users.State;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Masking;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Users;
 
 namespace Orchestrator.Manager.State.Apply;
 
@@ -31,6 +32,8 @@ internal static class AuditWords
         var (verb, detail) = (command, change) switch
         {
             (RotateUser, _) => ("rotate", null),
+            (CreateUser or UpdateUser, { After: ClusterUser now }) =>
+                (null, DescribeRights((change.Before as ClusterUser)?.Spec, now.Spec)),
             (UpdateService { Rollback: true } or RestoreService, { After: Service }) => ("rollback", null),
             (UpdateService, { Before: Service old, After: Service now }) => DescribeUpdate(old.Spec, now.Spec),
             (ControlUpdate control, { After: Service }) => (Name(control.Action), null),
@@ -87,6 +90,23 @@ internal static class AuditWords
         ];
         var replaced = string.Join(" and ", parts.Where(part => part.IsReplaced).Select(part => part.Name));
         return replaced.Length > 0 ? ("rotate", replaced) : (null, null);
+    }
+
+    /// <summary>The rights that a user has gained and lost, such as <c>+grant view:shop -role viewer</c>; null if none.</summary>
+    private static string? DescribeRights(UserSpec? old, UserSpec now)
+    {
+        var (before, after) = (old is null ? [] : List(old), List(now));
+        var changes = after.Except(before, StringComparer.Ordinal).Select(right => $"+{right}")
+            .Concat(before.Except(after, StringComparer.Ordinal).Select(right => $"-{right}"));
+        return string.Join(' ', changes) is [_, ..] text ? CommandText.Cut(text, MaxDetailLength) : null;
+
+        static List<string> List(UserSpec user) =>
+        [
+            $"role {user.Role.ToWireName()}", .. user.Stacks.Select(stack => $"stack {stack}"),
+            .. user.Grants.Select(grant => $"grant {grant}"),
+            .. user.Oidc is { } address ? [$"oidc {address}"] : (string[])[],
+            .. user.OidcGroup is { } group ? [$"oidc-group {group}"] : (string[])[],
+        ];
     }
 
     private static string ListNames(StackEnvChange change) =>

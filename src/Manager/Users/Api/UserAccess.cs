@@ -21,6 +21,9 @@ public static class UserAccess
     public static ClusterUser? FindUser(ClusterState state, string hash, bool isToken) =>
         state.Users.Values.Select(stored => stored.FindCaller(hash, isToken)).FirstOrDefault(caller => caller is not null);
 
+    /// <summary>Only a node's proxy may name another client's address. It passes over all nodes.</summary>
+    public static bool IsNodeAddress(ClusterState state, string address) => state.Nodes.Values.Any(node => node.Status.Addr == address);
+
     public static IReadOnlyList<string> ListNames(ClusterState state) =>
         [.. state.Users.Values.Select(stored => stored.User.Spec.Name).Order(StringComparer.Ordinal)];
 

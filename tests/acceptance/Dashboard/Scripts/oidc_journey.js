@@ -148,6 +148,7 @@ step('a terminal without a browser has a code confirmed', async () => {
 });
 
 step('the audit log names each person', async () => {
+    await admin('events --audit --filter user=ann@shop.example', /user create .*address=192.168.200.1, by=user:ann, .*name=lee/);
     await admin('events --audit --filter type=api', /by=oidc:ann@shop.example#unverified/);
     await admin('events --audit --filter user=bob@shop.example', /user login .*address=192.168.200.1, by=user:dev\/bob[^]*secret create/);
 });

@@ -124,11 +124,12 @@ public sealed class SessionTests
     [InlineData("dev", 2)]
     [InlineData("bob@shop.example", 1)]
     [InlineData("dev/bob@shop.example", 1)]
+    [InlineData("ann@shop.example", 1)]
     [InlineData("shop.example", 0)]
     public async Task The_audit_log_finds_a_login_by_its_user_and_by_its_person(string name, int expected)
     {
         var scene = await OidcScene.CreateAsync();
-        foreach (var address in (string[])["bob@shop.example", "kim@shop.example"])
+        foreach (var address in (string[])["ann@shop.example", "bob@shop.example", "kim@shop.example"])
         {
             scene.Become(address, "developers");
             await scene.LogInAsync();
@@ -139,10 +140,21 @@ public sealed class SessionTests
     }
 
     [Fact]
+    public async Task The_audit_log_says_who_may_now_log_in_and_with_which_rights()
+    {
+        var users = (await OidcScene.CreateAsync()).Users;
+        var ann = users.User("ann");
+        var spec = ann.Spec with { Role = UserRole.Viewer, OidcGroup = "all" };
+        users.Do(new UpdateUser(ann.Id, ann.Version.Index, spec) { At = Scene.Start, By = "root" });
+        Assert.Equal("+role viewer +oidc-group all -role admin", users.State.Audit.Records.Last().Detail);
+    }
+
+    [Fact]
     public void Refused_strangers_push_no_users_record_out_of_the_audit_log()
     {
         AuditRecord Record(string by, string action) => new(1, Scene.Start, by, "user", action, "id", "name");
-        var strangers = Enumerable.Range(0, AuditTrail.Capacity).Select(number => Record($"oidc:{number}@mail.example", AuditRecord.Refuse));
+        var strangers = Enumerable.Range(0, AuditTrail.Capacity)
+            .Select(number => Record($"oidc:{number}@mail.example", AuditRecord.Refuse));
         var trail = strangers.Prepend(Record("user:ann", "login")).Prepend(Record("user:ann", "create"))
             .Aggregate(AuditTrail.Empty, (all, record) => all.Add(record));
         Assert.Equal(2, trail.Records.Count(record => record.By == "user:ann"));
