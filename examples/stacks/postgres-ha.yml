@@ -87,7 +87,7 @@ volumes:
   backup:
     x-orch:
       backup:
-        to: ${BACKUP_TO:?a directory that all nodes mount, sftp:… or s3:…} # the last two need the key "env" with their credentials
+        to: ${BACKUP_TO:?a directory that all nodes mount, or an sftp or s3 URL} # a URL needs the key "env" with its credentials
         schedule: "0 3 * * *"
         keep: {daily: 7, weekly: 4}
         password: backup_password

@@ -84,7 +84,9 @@ public static class InputFile
     {
         using var all = new MemoryStream();
         var chunk = new byte[ChunkBytes];
-        while (all.Length <= maxBytes && await source.ReadAsync(chunk, stop) is > 0 and var count)
+
+        // A read of a terminal ignores its token, so Ctrl-C would wait for the next line. That read ends with the process.
+        while (all.Length <= maxBytes && await source.ReadAsync(chunk, stop).AsTask().WaitAsync(stop) is > 0 and var count)
         {
             all.Write(chunk, 0, count);
             if (isLast(chunk.AsSpan(0, count)))

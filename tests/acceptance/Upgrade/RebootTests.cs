@@ -68,7 +68,8 @@ public sealed class RebootTests(ITestOutputHelper output)
         await lab.Orch().RunAsync("node update --availability pause host2");
         var command = await PrepareAsync(lab);
 
-        var stopped = command.ExitsAsync("--all --yes --timeout 90s", 1, "not back.* pinned .*orch node reboot --timeout 90s host1$");
+        var stopped = command.ExitsAsync(
+            "--all --yes --timeout 90s", 1, "host2 has rebooted.* pinned .*orch -H ssh://root@[0-9.]+ node reboot --timeout 90s host1$");
         Assert.Equal(["host2"], await lab.ServeRebootsAsync(work, stopped));
         await stopped;
 

@@ -61,7 +61,7 @@ internal static class DrainNotices
             : "";
         return volume.Policy.Follows(cluster)
             ? $"Volume {volume.Name} moves with {VolumeText.Users(overview)}. Keep {host} running until \"orch volume ls\" shows it "
-              + $"elsewhere.{ofReplicas}"
+              + $"elsewhere, or \"orch problems\" says why it stays.{ofReplicas}"
             : $"WARNING: volume {volume.Name} stays on {host}, and {VolumeText.Users(overview)} starts on an EMPTY volume elsewhere. "
                 + "Data moves with its task after: orch swarm update --volumes follow";
     }

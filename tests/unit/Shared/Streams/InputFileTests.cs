@@ -35,4 +35,20 @@ public sealed class InputFileTests
     [InlineData("610A62000A00")] // UTF-16 appended to UTF-8
     public void Invalid_bytes_are_refused_with_the_name_of_the_file(string hex) => Assert.StartsWith(
         "my.env ", Assert.Throws<IOException>(() => InputFile.Text(Convert.FromHexString(hex), "my.env")).Message, StringComparison.Ordinal);
+
+    [Fact]
+    public async Task A_signal_ends_a_prompt_whose_read_ignores_it()
+    {
+        using var signal = new CancellationTokenSource();
+        await using var terminal = new SilentTerminal();
+        var answer = InputFile.ReadLineAsync(terminal, "the answer", signal.Token);
+        await signal.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => answer);
+    }
+
+    private sealed class SilentTerminal : MemoryStream
+    {
+        public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
+            new(new TaskCompletionSource<int>().Task);
+    }
 }

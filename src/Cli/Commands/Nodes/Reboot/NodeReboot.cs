@@ -42,11 +42,14 @@ internal sealed class NodeReboot(Invocation call, ClusterConnections cluster, Su
         var wait = new RestartWait(call, target, options.Timeout) { SettleTime = NodeReturnPlan.SettleTime };
         var missing = await wait.UntilAsync(() => ListMissingAsync(before, unlockKey, stop), stop);
         node.Host.IsQuiet = false;
-        if (missing is not null)
-        {
-            throw new CommandException($"{target.Name} is not back after {Humanized.Span(options.Timeout)}:\n{missing}\n"
-                + $"'orch problems' shows the cause, or 'journalctl -b -u orch' on {node.Host.Name}. Repair it before you go on.");
-        }
+        if (missing is null)
+            return;
+        var waited = Humanized.Span(options.Timeout);
+        throw new CommandException(bootSeen is null
+            ? $"{target.Name} is not back after {waited}:\n{missing}\n"
+                + $"Check its console, or 'journalctl -b -u orch' on {node.Host.Name}. Repair it before you go on."
+            : $"{target.Name} has rebooted, but not everything is back after {waited}:\n{missing}\n"
+                + "'orch problems --all' shows the cause. Repair it before you go on.");
     }
 
     private async Task<IReadOnlyList<string>> ListMissingAsync(NodeObservation before, string unlockKey, CancellationToken stop)

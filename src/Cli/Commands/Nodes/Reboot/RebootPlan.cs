@@ -31,6 +31,7 @@ internal sealed record RebootPlan(IReadOnlyList<string> Problems, IReadOnlyList<
             from node in cluster.Nodes
             where node.Status is { ShutdownAt: not null, State: not NodeState.Down } && chosen.All(target => target.Node.Id != node.Id)
             select $"{SurveyedNode.NameOf(node)} is shutting down: wait for it to finish");
+        problems.AddRange(CheckDrains(cluster, work));
         if (chosen.Any(target => target.Node.ManagerStatus is not null) && RestartRules.CheckQuorum(cluster, chosen) is { } quorum)
             problems.Add(quorum);
 
@@ -52,10 +53,20 @@ internal sealed record RebootPlan(IReadOnlyList<string> Problems, IReadOnlyList<
             yield return "it does not report its boots, so a reboot cannot be verified: upgrade it first";
     }
 
-    /// <summary>The members of a cluster's only node have no other choice.</summary>
+    /// <summary>A drain stops its replicas by and by, so they would be missing during the reboot of another node.</summary>
+    private static IEnumerable<string> CheckDrains(RestartState cluster, Workload work) =>
+        from node in cluster.Nodes
+        where node is { Spec.Availability: NodeAvailability.Drain, Status.State: NodeState.Ready }
+        let left = work.Tasks.Where(task => task.NodeId == node.Id).Select(task => task.ServiceId).ToHashSet()
+        from service in work.Services
+        where left.Contains(service.Id) && !service.Spec.Mode.IsJob
+        let name = service.Spec.Name
+        select $"{SurveyedNode.NameOf(node)} is being drained, and still runs {name}: wait until it has left, {Ignore(name)}";
+
+    /// <summary>The members of a cluster's only node have no other choice. A service that lacks members is refused for that.</summary>
     private static IEnumerable<string> CheckMembers(RestartState cluster, List<WaitingReplicas> waiting) =>
         from replicas in waiting
-        where replicas.BreaksMajority && cluster.Nodes.Count > 1
+        where replicas.BreaksMajority && cluster.Nodes.Count > 1 && !WorkloadPlan.LacksReplicas(replicas.Service)
         let name = replicas.Service.Spec.Name
         select $"the service {name} would lose the majority of its members, with {replicas.Left} left: "
             + $"move a member away with 'orch volume move', {Ignore(name)}";

@@ -26,7 +26,8 @@ internal static class RebootPlanText
             remarks.AddRange(
                 from step in plan.Steps
                 where step.Outages.Count > 0
-                select $"Down until {step.Target.Name} is back, because no standby copy can take over: {string.Join(", ", step.Outages)}.");
+                select $"May be down until {step.Target.Name} is back, because no standby copy can take over: "
+                    + $"{string.Join(", ", step.Outages)}.");
         }
 
         if (targets.Exists(target => target.Node.ManagerStatus is not null))

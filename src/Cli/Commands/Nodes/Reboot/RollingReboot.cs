@@ -1,3 +1,4 @@
+using System.CommandLine.Parsing;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Nodes.Hosts;
 using Orchestrator.Cli.Commands.Nodes.Restarts;
@@ -101,10 +102,13 @@ internal sealed class RollingReboot(Invocation call, ClusterConnections cluster,
     {
         // A name may begin like a flag.
         var names = remaining.Select(target => target.Name.StartsWith('-') ? target.Node.Id.Value : target.Name);
-        var words = string.Join(' ', options.Flags.Concat(names).Select(ShellQuoting.Quote));
+
+        // Without the flags that chose the daemon, the command could reboot the nodes of another cluster.
+        var rootFlags = call.Typed.Tokens.TakeWhile(token => token.Type != TokenType.Command).Select(token => token.Value);
+        var words = string.Join(' ', rootFlags.Concat(["node", "reboot", .. options.Flags, .. names]).Select(ShellQuoting.Quote));
         return remaining.Count == 0
             ? "No other node was left to reboot."
-            : ControlCharacters.Escape($"The reboots stop here. To go on with the remaining nodes: orch node reboot {words}");
+            : ControlCharacters.Escape($"The reboots stop here. To go on with the remaining nodes: orch {words}");
     }
 
     private Task PrintAsync(string line) => NodeAddCommand.PrintAsync(call.Shell, line);

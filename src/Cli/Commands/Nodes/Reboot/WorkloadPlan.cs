@@ -26,8 +26,7 @@ internal static class WorkloadPlan
         var ready = ListReady(cluster);
         var services =
             from service in work.Services
-            let lacksReplicas = service.ServiceStatus is { } status && status.RunningTasks < status.DesiredTasks
-            where lacksReplicas && !service.Spec.Mode.IsJob
+            where LacksReplicas(service) && !service.Spec.Mode.IsJob
             let counts = $"{service.ServiceStatus!.RunningTasks} of {service.ServiceStatus.DesiredTasks}"
             orderby service.Spec.Name
             select new Shortfall(service.Spec.Name, $"the service {service.Spec.Name} has {counts} replicas ready");
@@ -40,6 +39,8 @@ internal static class WorkloadPlan
             select new Shortfall(volume.Name, $"the volume {volume.Name} has {copies} of {wanted} standby copies up to date");
         return [.. services, .. volumes];
     }
+
+    internal static bool LacksReplicas(Service service) => service.ServiceStatus is { } status && status.RunningTasks < status.DesiredTasks;
 
     /// <summary>The other replicas on the node leave it as in a drain, and the members of a set do so one at a time.</summary>
     internal static List<WaitingReplicas> ListWaiting(RestartState cluster, Workload work, NodeId node)

@@ -57,7 +57,7 @@ public sealed class NodeRebootCommandTests
         Assert.Equal(1, result.Code);
         Assert.Equal(["reboot host2 1s"], servers.Acts);
         var rest = fault == "refuses" ? "host2 host3 host1" : "host3 host1";
-        Assert.EndsWith($"orch node reboot --ssh-option 'User=a b' --timeout 5s {rest}\n", result.Error, StringComparison.Ordinal);
+        Assert.Matches($@"orch -H \S+ node reboot --ssh-option 'User=a b' --timeout 5s {rest}\n\z", result.Error);
         Assert.Equal(fault == "loses a replica", result.Error.Contains(" web ", StringComparison.Ordinal));
         Assert.Empty(servers.Swarm.Spec.Labels);
     }

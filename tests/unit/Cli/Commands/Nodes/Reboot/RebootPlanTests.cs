@@ -67,6 +67,18 @@ public sealed class RebootPlanTests
         Assert.Single(RebootPlan.Create(StateOf(LeaderOf("a"), leaving), Idle, [new(LeaderOf("a"), Healthy)], client: null).Problems);
     }
 
+    [Theory]
+    [InlineData("b", 1)]
+    [InlineData("a", 0)]
+    public void No_node_reboots_until_a_drained_one_is_empty(string runsOn, int problems)
+    {
+        var drained = WorkerOf("b") with { Spec = new() { Availability = NodeAvailability.Drain } };
+        var web = Replicated("web", 1, 1);
+        var work = new Workload([web], TasksOf(web, runsOn), []);
+        Assert.Equal(problems, Plan(StateOf(LeaderOf("a"), drained), work).Problems.Count);
+        Assert.Empty(Plan(StateOf(LeaderOf("a"), drained), work.Without(["web"])).Problems);
+    }
+
     [Fact]
     public void One_or_two_managers_reboot_although_the_quorum_is_lost_meanwhile()
     {
