@@ -24,6 +24,10 @@ internal sealed class AuditApi(ClusterAccess access)
         return client == name || user == name || isOwnUser || isNamed;
     }
 
+    /// <summary>The images of a first deploy are built before their stack exists.</summary>
+    private static bool IsOfStack(AuditRecord record, string stack) => record.Stack == stack
+        || (record is { Type: "image", Stack: null } && record.Name.StartsWith($"{stack}_", StringComparison.Ordinal));
+
     private async Task ListAsync(ApiRequest request)
     {
         var now = access.Now;
@@ -50,6 +54,6 @@ internal sealed class AuditApi(ClusterAccess access)
 
         bool Matches(AuditRecord record) => !(record.At < since) && !(record.At > until)
             && filters.Any("user", name => IsBy(access.State, record.By, name))
-            && filters.Any("stack", name => record.Stack == name);
+            && filters.Any("stack", name => IsOfStack(record, name));
     }
 }

@@ -51,6 +51,9 @@ public sealed class AuditWordsTests : IAsyncLifetime
             At = Scene.Start,
         };
         Assert.Equal($"node update {node.Description!.Hostname}||availability drain", Do(drain));
+        var swarm = scene.State.Swarm!;
+        var settings = swarm.Spec with { Oidc = new() { Issuer = "https://id.example", Client = "orch" } };
+        Assert.Equal("swarm update default||Oidc.Client Oidc.Issuer", Do(new UpdateSwarm(swarm.Version.Index, settings) { At = Scene.Start }));
     }
 
     [Fact]

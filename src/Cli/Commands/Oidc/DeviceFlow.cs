@@ -42,8 +42,8 @@ internal sealed class DeviceFlow(Shell shell)
         }
         catch (LoginException refused) when (refused.IsRefusal)
         {
-            throw new CommandException($"{refused.Message}\nIf this machine has a browser, add --flow browser. "
-                + "Otherwise log in on one that has, and copy its context with \"orch context export\" and \"orch context import\".");
+            throw new CommandException($"{refused.Message}\nIf the client may not use the device flow, add --flow browser. "
+                + "Or log in on a machine with a browser, and copy its context with \"orch context export\" and \"orch context import\".");
         }
     }
 }

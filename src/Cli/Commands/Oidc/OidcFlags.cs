@@ -21,17 +21,17 @@ internal sealed class OidcFlags
 
     internal SwarmSpec Apply(Invocation call, SwarmSpec spec) => All.Any(call.Has) ? spec with { Oidc = Read(call, spec.Oidc) } : spec;
 
-    /// <summary>Follows the change of the cluster's spec.</summary>
-    internal async Task ReportAsync(Invocation call, CancellationToken stop)
+    /// <summary>Follows the change of the cluster's spec. Another name or port of the dashboard also changes the redirect URI.</summary>
+    internal async Task ReportAsync(Invocation call, SwarmSpec before, CancellationToken stop)
     {
-        if (All.Any(call.Has) && (await call.Client.GetAsync<Swarm>("/swarm", stop)).Spec is { Oidc: not null, Proxy: { } proxy })
-        {
-            await call.WarnAsync(
-            [
-                $"The client at the provider needs the redirect URI https://{proxy.DashboardAddress}{OidcConfig.CallbackPath}",
-                "Admit a person with \"orch user create NAME --role ROLE --oidc ADDRESS\", or a group with --oidc-group.",
-            ]);
-        }
+        if (before.Oidc is null && !All.Any(call.Has))
+            return;
+        if ((await call.Client.GetAsync<Swarm>("/swarm", stop)).Spec is not { Oidc: { } provider, Proxy.DashboardAddress: var address })
+            return;
+        if (provider.Registration != before.Oidc?.Registration || address != before.Proxy?.DashboardAddress)
+            await call.WarnAsync([$"The client at the provider needs the redirect URI https://{address}{OidcConfig.CallbackPath}"]);
+        if (before.Oidc is null)
+            await call.WarnAsync(["Admit a person with \"orch user create NAME --role ROLE --oidc ADDRESS\", or a group with --oidc-group."]);
     }
 
     private OidcConfig Read(Invocation call, OidcConfig? old)
@@ -45,13 +45,14 @@ internal sealed class OidcFlags
         if (url == Off)
             return new();
 
-        // Another provider must not be sent the secret of this one.
+        // The secret belongs to one client at one provider.
         var kept = url == old?.Issuer ? old : new();
+        var id = call.Get(client) ?? kept.Client;
         return new()
         {
             Issuer = url,
-            Client = call.Get(client) ?? kept.Client,
-            Secret = call.Get(secret) == Off ? null : call.Get(secret) ?? kept.Secret,
+            Client = id,
+            Secret = call.Get(secret) == Off ? null : call.Get(secret) ?? (id == kept.Client ? kept.Secret : null),
             TrustedRoots = call.Get(roots) switch
             {
                 null => kept.TrustedRoots,

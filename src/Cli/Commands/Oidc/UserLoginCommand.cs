@@ -1,4 +1,6 @@
 using System.CommandLine;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Client.Contexts;
 using Orchestrator.Cli.Commands.Contexts;
@@ -7,6 +9,7 @@ using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Oidc;
 using Orchestrator.Shared.Model.Users;
+using Orchestrator.Shared.Security;
 using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Cli.Commands.Oidc;
@@ -32,7 +35,7 @@ internal static class UserLoginCommand
             var usesBrowser = FlagValues.OneOf(call, flow, "browser", "device") is { } chosen
                 ? chosen == "browser"
                 : BrowserFlow.HasBrowser(shell.Environment);
-            var roots = RootFlags.Parse(call.Typed).Authority is { } file ? InputFile.ReadText(Path.GetFullPath(file, shell.Folder)) : null;
+            var roots = RootFlags.Parse(call.Typed).Authority is { } file ? ReadRoot(Path.GetFullPath(file, shell.Folder)) : null;
             using var site = new LoginSite(address, roots, shell);
             var result = await WaitAsync(
                 limit => usesBrowser
@@ -57,6 +60,20 @@ internal static class UserLoginCommand
         return isUrl && url is { Scheme: "https", UserInfo: "" }
             ? new(url, "/")
             : throw new CommandException($"'{text}' is not the address of a cluster's dashboard, such as orch.shop.example");
+    }
+
+    /// <summary>Returns PEM, also for the DER that the dashboard offers.</summary>
+    private static string ReadRoot(string path)
+    {
+        try
+        {
+            using var root = X509CertificateLoader.LoadCertificate(InputFile.Read(path));
+            return root.ExportCertificatePem();
+        }
+        catch (CryptographicException)
+        {
+            throw new CommandException($"{TlsFiles.AuthorityFlag}: {path} is not a certificate");
+        }
     }
 
     /// <summary>Only the context of an earlier login is replaced.</summary>

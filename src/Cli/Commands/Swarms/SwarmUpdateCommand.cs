@@ -52,7 +52,7 @@ internal static class SwarmUpdateCommand
                 await UnlockCommands.ExplainAsync(call, stop);
             await floating.WaitAsync(call, stop);
             await more.ReportAsync(call, stop);
-            await oidc.ReportAsync(call, stop);
+            await oidc.ReportAsync(call, swarm.Spec, stop);
             await notify.TestAsync(call, stop);
             return 0;
         }).With(more.All).With([more.Encrypt.Rotate, floating.Option]).With(backups.All).With(notify.All).With(oidc.All);

@@ -162,9 +162,15 @@ internal sealed class OidcProvider(OidcConfig config, string? secret, HttpMessag
         var refusal = response.Json is null ? null : response.TryGet(OidcConstants.TokenResponse.Error);
         var reason = response.Exception?.GetBaseException().Message
             ?? (refusal is null ? response.Error : $"{refusal} {response.TryGet(OidcConstants.TokenResponse.ErrorDescription)}".TrimEnd());
-        var advice = response.Exception is HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError }
-            ? " (if it has a CA of its own, an admin adds --oidc-ca FILE to the flags that name it)"
-            : "";
+        var advice = (response.Exception, refusal) switch
+        {
+            (HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError }, _) =>
+                " (if it has a CA of its own, an admin adds --oidc-ca FILE to the flags that name it)",
+            (_, OidcConstants.TokenErrors.InvalidClient) when config.Secret is { } name =>
+                $" (if the client has a new secret, an admin runs \"orch secret update {name} FILE\")",
+            (_, OidcConstants.TokenErrors.InvalidClient) => " (an admin checks --oidc-client and --oidc-secret)",
+            _ => "",
+        };
         var status = refusal is null || (int)response.HttpStatusCode >= 500 ? 502 : 403;
         throw new ApiException(status, ControlCharacters.Escape($"the provider {config.Issuer} did not {purpose}: {reason}{advice}"));
     }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Text.Json.Nodes;
 using Orchestrator.Manager.Backups.State;
 using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State.Commands;
@@ -6,6 +7,7 @@ using Orchestrator.Manager.Users.State;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Masking;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Users;
 
 namespace Orchestrator.Manager.State.Apply;
@@ -38,7 +40,9 @@ internal static class AuditWords
             (UpdateService, { Before: Service old, After: Service now }) => DescribeUpdate(old.Spec, now.Spec),
             (ControlUpdate control, { After: Service }) => (Name(control.Action), null),
             (UpdateNode, { Before: Node old, After: Node now }) => DescribeUpdate(old.Spec, now.Spec),
-            (UpdateSwarm { Security.Security: var now }, _) when before.Security is { } old => DescribeRotation(old, now),
+            (UpdateSwarm { Security.Security: var now }, _) when before.Security is { } old && ListRotated(old, now) is [_, ..] keys =>
+                ("rotate", keys),
+            (UpdateSwarm, { Before: Swarm old, After: Swarm now }) => (null, ListSettings(old.Spec, now.Spec)),
             (ResumeSwarm, { After: Swarm }) => ("resume", null),
             (ChangeStackEnv env, _) => (null, ListNames(env.Change)),
             _ => default((string?, string?)),
@@ -79,7 +83,7 @@ internal static class AuditWords
         old.Role == now.Role ? null : now.Role == NodeRole.Manager ? "promote" : "demote",
         old.Availability == now.Availability ? null : $"availability {now.Availability.ToWireName()}");
 
-    private static (string? Verb, string? Detail) DescribeRotation(ClusterSecurity old, ClusterSecurity now)
+    private static string ListRotated(ClusterSecurity old, ClusterSecurity now)
     {
         (string Name, bool IsReplaced)[] parts =
         [
@@ -88,8 +92,22 @@ internal static class AuditWords
             ("the unlock key", old.UnlockKey is { } key && now.UnlockKey is { } next && !key.AsSpan().SequenceEqual(next)),
             ("the CA", old.Rotation is null && now.Rotation is not null),
         ];
-        var replaced = string.Join(" and ", parts.Where(part => part.IsReplaced).Select(part => part.Name));
-        return replaced.Length > 0 ? ("rotate", replaced) : (null, null);
+        return string.Join(" and ", parts.Where(part => part.IsReplaced).Select(part => part.Name));
+    }
+
+    /// <summary>The names of the settings that differ, such as <c>Oidc.Issuer</c>; null if none does.</summary>
+    private static string? ListSettings(SwarmSpec old, SwarmSpec now)
+    {
+        var (before, after) = (List(old), List(now));
+        var names = after.Except(before).Concat(before.Except(after)).Select(setting => setting.Key).Distinct(StringComparer.Ordinal);
+        return string.Join(' ', names.Order(StringComparer.Ordinal)) is [_, ..] text ? CommandText.Cut(text, MaxDetailLength) : null;
+
+        static List<KeyValuePair<string, string>> List(SwarmSpec spec) =>
+        [
+            .. from section in JsonNode.Parse(ModelJson.Write(spec))!.AsObject()
+               from setting in section.Value as JsonObject ?? []
+               select KeyValuePair.Create($"{section.Key}.{setting.Key}", $"{setting.Value?.ToJsonString()}"),
+        ];
     }
 
     /// <summary>The rights that a user has gained and lost, such as <c>+grant view:shop -role viewer</c>; null if none.</summary>

@@ -42,6 +42,11 @@ const admin = (line, pattern = /(?:)/) => expect(orch('admin', `-H unix://${sock
 const lab = (line, variables) => expect(orch('admin', `lab ${line} --root ${root} --name ${labName}`, variables), 0, /(?:)/);
 const loginButton = page => page.getByRole('button', { name: `Log in with ${switchAddress}` });
 
+function awaitDashboard() {
+    const patience = ['--retry', '30', '--retry-delay', '1', '--retry-all-errors'];
+    return expect(start('admin', 'curl', ['-fs', ...patience, '--cacert', 'ca.pem', `https://${host}/oidc/provider`]), 0, /192/);
+}
+
 /** A browser without cookies. */
 async function visit(address) {
     const page = await (await browser.newContext({ ignoreHTTPSErrors: true, viewport: { width: 1200, height: 700 } })).newPage();
@@ -87,8 +92,7 @@ step('the admin names the provider, a person and two groups', async () => {
     await admin('user create support --role viewer --oidc-group support');
     ciToken = (await admin('user create ci --role viewer')).trim();
     fs.writeFileSync(`${folder}/ca.pem`, await admin('route ca'));
-    const patience = ['--retry', '30', '--retry-delay', '1', '--retry-all-errors'];
-    await expect(start('admin', 'curl', ['-fs', ...patience, '--cacert', 'ca.pem', `https://${host}/oidc/provider`]), 0, /192/);
+    await awaitDashboard();
 });
 
 step('a person logs in by address, and gets the page that was asked for', async () => {
@@ -139,7 +143,8 @@ step('a terminal with a browser gets a context for orch and docker', async () =>
 });
 
 step('a terminal without a browser has a code confirmed', async () => {
-    const command = orch('ann', `--tlscacert ca.pem user login ${host}`);
+    await expect(start('ann', 'curl', ['-fsO', '--cacert', 'ca.pem', `https://${host}/orch-ca.crt`]), 0, /^$/);
+    const command = orch('ann', `--tlscacert orch-ca.crt user login ${host}`);
     const page = await visit(await eventually('an address', () => /https:\S+\/device\S+/.exec(command.text)?.[0], timeout));
     await page.getByRole('button', { name: 'Continue' }).click();
     await logIn(page, 'ann');
@@ -163,6 +168,15 @@ step('a new key of the provider counts at once', async () => {
     provider.rotate();
     pages.bob = await enter('bob');
     assert.equal(await userOf(pages.bob), 'dev');
+});
+
+step('a wrong client secret and a new address of the dashboard are explained', async () => {
+    await admin('secret update sso ca.pem');
+    await expect(orch('new', `--tlscacert ca.pem user login ${host}`), 1, /"orch secret update sso FILE"/);
+    await admin('secret update sso secret');
+    await admin('swarm update --proxy-https-port 8443', /:8443\/oidc\/callback/);
+    await admin('swarm update --proxy-https-port 443');
+    await awaitDashboard();
 });
 
 step('a provider that hangs stops only new logins', async () => {
