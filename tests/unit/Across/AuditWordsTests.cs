@@ -53,7 +53,8 @@ public sealed class AuditWordsTests : IAsyncLifetime
         Assert.Equal($"node update {node.Description!.Hostname}||availability drain", Do(drain));
         var swarm = scene.State.Swarm!;
         var settings = swarm.Spec with { Oidc = new() { Issuer = "https://id.example", Client = "orch" } };
-        Assert.Equal("swarm update default||Oidc.Client Oidc.Issuer", Do(new UpdateSwarm(swarm.Version.Index, settings) { At = Scene.Start }));
+        var update = new UpdateSwarm(swarm.Version.Index, settings) { At = Scene.Start };
+        Assert.Equal("swarm update default||Oidc.Client Oidc.Issuer", Do(update));
     }
 
     [Fact]
@@ -75,9 +76,12 @@ public sealed class AuditWordsTests : IAsyncLifetime
     [InlineData("""{"stack":["shop"]}""", "shop_web shop shop_web")]
     [InlineData("""{"stack":["shop"],"user":["root"]}""", "shop_web")]
     [InlineData("""{"stack":["bank"]}""", "")]
+    [InlineData("""{"stack":["pr-2"]}""", "pr-2_web:latest")]
     public async Task The_manager_filters_by_user_and_stack(string filters, string names)
     {
         Do(Scale(3));
+        AuditRecord build = new(0, Scene.Start, "user:previews", "image", "build", "pr-2_web:latest", "pr-2_web:latest");
+        scene.Do(new RecordCalls { At = Scene.Start, Calls = [build], Uses = [] });
         var text = (await scene.SucceedAsync("eve", "GET", $"/orch/audit?filters={Uri.EscapeDataString(filters)}")).Text;
         var found = text.Split('\n', StringSplitOptions.RemoveEmptyEntries)
             .Select(line => JsonElement.Parse(line).GetProperty("Actor").GetProperty("Attributes").GetProperty("name").GetString());

@@ -31,7 +31,7 @@ internal sealed class OidcFlags
         if (provider.Registration != before.Oidc?.Registration || address != before.Proxy?.DashboardAddress)
             await call.WarnAsync([$"The client at the provider needs the redirect URI https://{address}{OidcConfig.CallbackPath}"]);
         if (before.Oidc is null)
-            await call.WarnAsync(["Admit a person with \"orch user create NAME --role ROLE --oidc ADDRESS\", or a group with --oidc-group."]);
+            await call.WarnAsync(["Admit people with \"orch user create NAME --role ROLE --oidc ADDRESS\", or --oidc-group GROUP."]);
     }
 
     private OidcConfig Read(Invocation call, OidcConfig? old)
