@@ -1,8 +1,10 @@
+using System.Text;
 using System.Text.Json;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Masking;
 using Orchestrator.Manager.Users.State;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Masking;
@@ -132,6 +134,21 @@ public sealed class AuditWordsTests : IAsyncLifetime
     [InlineData(@"echo 'a'$'\n''b'$'\u001b'''", "echo", "a\nb\u001b")]
     public void A_command_is_one_line_without_passwords(string shown, params string[] words) =>
         Assert.Equal(shown, CommandText.Describe(words, new([new("DB", "stored-value")])));
+
+    [Fact]
+    public async Task A_secrets_former_version_is_hidden_too()
+    {
+        foreach (var value in (string[])["former-value", "present-value"])
+        {
+            var data = Convert.ToBase64String(Encoding.UTF8.GetBytes(value));
+            var secret = $"{{'Name':'shop_key','Data':'{data}','Labels':{{{UserScene.Shop}}}}}";
+            var service = UserScene.Service("'Secrets':[{'SecretName':'shop_key','File':{'Name':'key'}}]");
+            await scene.AdminAsync("PUT", "/orch/stacks/shop", $"{{'Secrets':[{secret}],'Services':[{service}]}}");
+        }
+
+        Assert.Equal(
+            "'${shop_key}' '${shop_key}'", CommandMask.Describe(["former-value", "present-value"], ValueMask.None, scene.State, []));
+    }
 
     [Fact]
     public void A_long_command_is_cut_after_its_values_are_hidden()

@@ -46,7 +46,7 @@ internal sealed class OidcFlags
             return new();
 
         // The secret belongs to one client at one provider.
-        var kept = url == old?.Issuer ? old : new();
+        var kept = url.TrimEnd('/') == old?.Issuer.TrimEnd('/') ? old : new();
         var id = call.Get(client) ?? kept.Client;
         return new()
         {

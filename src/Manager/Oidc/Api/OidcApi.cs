@@ -111,7 +111,8 @@ public sealed class OidcApi(Func<ICluster> requireCluster, Func<NodeId> self, Ca
         var (now, hosts) = (time.GetUtcNow(), state.Users[user.Id].Login.Hosts);
         var managers = UserIssuer.ListManagers(state, self());
         var (credentials, login) = UserIssuer.Issue(state.UserAuthority!, user.Spec.Name, hosts, managers, now);
-        var session = new UserSession(person, now + UserSession.Lifetime, login.TokenHash, login.CertificateHash);
+        var until = user.Spec.ExpiresAt is { } end && end < now + UserSession.Lifetime ? end : now + UserSession.Lifetime;
+        var session = new UserSession(person, until, login.TokenHash, login.CertificateHash);
         var command = new BeginSession(user.Id, user.Version.Index, state.Swarm!.Spec.Oidc!.Registration, session)
         {
             At = now, By = (user with { Session = session }).CallerName, ClientAddress = CallAudit.FindAddress(request.Http),

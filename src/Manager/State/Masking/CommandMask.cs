@@ -1,5 +1,6 @@
 using System.Text;
 using Orchestrator.Shared.Masking;
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Manager.State.Masking;
@@ -20,9 +21,13 @@ internal static class CommandMask
         return CommandText.Describe(words, stored.With(variables.Concat(FindSecrets(state, Encoding.UTF8.GetBytes(text)))));
     }
 
+    /// <summary>A rollback can bring a former version back, so those count too.</summary>
+    private static IEnumerable<Secret> ListSecrets(ClusterState state) =>
+        state.Secrets.Values.Concat(state.RetiredPayloads.Values.Select(retired => retired.Payload).OfType<Secret>());
+
     /// <summary>A secret's file often ends with a line feed, which a shell drops.</summary>
     private static IEnumerable<KeyValuePair<string, string>> FindSecrets(ClusterState? state, byte[] text) =>
-        from secret in state?.Secrets.Values ?? []
+        from secret in state is null ? [] : ListSecrets(state)
         where secret.Spec.Data is { } data && text.AsSpan().IndexOf(data.AsSpan().Trim(" \t\r\n"u8)) >= 0
         select KeyValuePair.Create(secret.Spec.Name, Encoding.UTF8.GetString(secret.Spec.Data!).Trim());
 }

@@ -20,5 +20,5 @@ public sealed record OidcConfig
     public string? TrustedRoots { get; init; }
 
     /// <summary>The settings that decide who can log in. All sessions end when they change.</summary>
-    [JsonIgnore] public string Registration => $"{Issuer} {Client}";
+    [JsonIgnore] public string Registration => $"{Issuer.TrimEnd('/')} {Client}";
 }

@@ -60,6 +60,19 @@ public sealed class SessionTests
     }
 
     [Fact]
+    public async Task A_final_slash_of_the_issuer_ends_no_session_and_a_users_extension_prolongs_none()
+    {
+        var scene = await OidcScene.CreateAsync();
+        scene.Users.Add(new() { Name = "bob", Oidc = "bob@shop.example", ExpiresAt = Scene.Start.AddHours(1) });
+        scene.Become("bob@shop.example");
+        var credentials = await scene.LogInAsync();
+
+        Assert.Null(scene.Configure(OidcScene.Config with { Issuer = $"{FakeProvider.Issuer}/" }));
+        await scene.Users.AdminAsync("POST", $"/orch/users/bob/update?version={scene.Users.User("bob").Version.Index}", "{'Name':'bob'}");
+        Assert.Equal(Scene.Start.AddHours(1), scene.Find(credentials)?.ValidUntil);
+    }
+
+    [Fact]
     public async Task A_login_that_races_a_change_of_its_user_gets_no_session()
     {
         var scene = await OidcScene.CreateAsync();

@@ -1,4 +1,5 @@
 using Orchestrator.Cli.Commands.Nodes.Restarts;
+using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 
@@ -21,7 +22,8 @@ internal sealed record RebootPlan(IReadOnlyList<string> Problems, IReadOnlyList<
         {
             var waiting = WorkloadPlan.ListWaiting(cluster, work, target.Node.Id);
             var reasons = RestartRules.CheckPresence(target).Concat(RestartRules.CheckInstallation(target)).Concat(CheckHost(target));
-            problems.AddRange(reasons.Concat(CheckMembers(cluster, waiting)).Select(reason => $"{target.Name}: {reason}"));
+            reasons = reasons.Concat(CheckMembers(cluster, waiting)).Concat(CheckRestarts(work, target.Node.Id));
+            problems.AddRange(reasons.Select(reason => $"{target.Name}: {reason}"));
             var outages = waiting.Where(replicas => replicas.Left == 0).Select(replicas => replicas.Service.Spec.Name);
             steps.Add(new(target, [.. outages.Order(StringComparer.Ordinal)], client is not null && target.Facts?.Identity == client));
         }
@@ -51,6 +53,18 @@ internal sealed record RebootPlan(IReadOnlyList<string> Problems, IReadOnlyList<
             yield return "its daemon would not start after a reboot: run 'systemctl enable orch' there";
         if (target.Node.Description is { Boot: null })
             yield return "it does not report its boots, so a reboot cannot be verified: upgrade it first";
+    }
+
+    /// <summary>Only by Compose's rules does a task with the restart condition <c>none</c> come back after a reboot.</summary>
+    private static IEnumerable<string> CheckRestarts(Workload work, NodeId node)
+    {
+        var single = work.Tasks.Where(task => task.NodeId == node && task.Status.State == TaskState.Running)
+            .Where(task => task.Spec.RestartPolicy?.Condition == RestartCondition.None).Select(task => task.ServiceId).ToHashSet();
+        return from service in work.Services
+               where single.Contains(service.Id) && !service.Spec.Mode.IsJob && !Dialect.Of(service.Spec.Labels).HasComposeLifecycle
+               let name = service.Spec.Name
+               select $"the service {name} would stay down, because its restart condition is none: change that, {Ignore(name)} "
+                   + $"and then run 'orch service update --force {name}'";
     }
 
     /// <summary>A drain stops its replicas by and by, so they would be missing during the reboot of another node.</summary>

@@ -79,6 +79,18 @@ public sealed class RebootPlanTests
         Assert.Empty(Plan(StateOf(LeaderOf("a"), drained), work.Without(["web"])).Problems);
     }
 
+    [Theory]
+    [InlineData("swarm", 1)]
+    [InlineData("compose", 0)]
+    public void A_service_that_would_not_be_restarted_stops_the_reboot_before_it_begins(string dialect, int problems)
+    {
+        var web = Replicated("web", 1, 1);
+        var template = web.Spec.TaskTemplate with { RestartPolicy = new() { Condition = RestartCondition.None } };
+        var labels = new Dictionary<string, string> { ["orch.dialect"] = dialect };
+        web = web with { Spec = web.Spec with { TaskTemplate = template, Labels = labels } };
+        Assert.Equal(problems, Plan(Three, new([web], TasksOf(web, "b"), [])).Problems.Count);
+    }
+
     [Fact]
     public void One_or_two_managers_reboot_although_the_quorum_is_lost_meanwhile()
     {
