@@ -27,7 +27,13 @@ internal sealed class OidcFlags
         if (before.Oidc is null && !All.Any(call.Has))
             return;
         if ((await call.Client.GetAsync<Swarm>("/swarm", stop)).Spec is not { Oidc: { } provider, Proxy.DashboardAddress: var address })
+        {
+            // An older manager ignores the settings that it does not know.
+            if (call.Get(issuer) is not (null or Off))
+                throw new CommandException("this manager has not stored the provider: upgrade the managers first");
             return;
+        }
+
         if (provider.Registration != before.Oidc?.Registration || address != before.Proxy?.DashboardAddress)
             await call.WarnAsync([$"The client at the provider needs the redirect URI https://{address}{OidcConfig.CallbackPath}"]);
         if (before.Oidc is null)

@@ -17,8 +17,8 @@ internal static class UserCommands
 
     internal static Command Create(Shell shell) => Flags.Group(
         "user", "Manage the users of the cluster and their roles", UserCredentialCommands.Create(shell),
-        InspectCommand.For(shell, "user", "users"), List(shell), UserLoginCommand.Create(shell), UserCredentialCommands.RegistryToken(shell),
-        Remove(shell), UserCredentialCommands.Rotate(shell), Update(shell), WhoAmI(shell));
+        InspectCommand.For(shell, "user", "users"), List(shell), UserLoginCommand.Create(shell),
+        UserCredentialCommands.RegistryToken(shell), Remove(shell), UserCredentialCommands.Rotate(shell), Update(shell), WhoAmI(shell));
 
     internal static Option<string?> RoleFlag() =>
         Flags.Text("--role", "viewer (read-only, cannot see secrets or variables), deployer (manages its own stacks) or admin", "role");

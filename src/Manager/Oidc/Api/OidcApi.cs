@@ -30,16 +30,17 @@ public sealed class OidcApi(Func<ICluster> requireCluster, Func<NodeId> self, Ca
 
     internal Func<OidcConfig, HttpMessageHandler> Connect { get; init; } = OidcProvider.Connect;
 
-    public OidcLogins Logins => new(FindProvider, request => RunAsync(request, StartAsync), request => RunAsync(request, FinishAsync));
+    public OidcLogins Logins => new(
+        FindProvider, request => RunAsync<LoginRequest, LoginStart>(request, StartAsync),
+        request => RunAsync<LoginGrant, LoginResult>(request, FinishAsync));
 
     /// <summary>The provider compares it with the URI that the admin has registered.</summary>
     private static string RedirectUri(ApiRequest request) => $"https://{request.Http.Request.Host}{OidcConfig.CallbackPath}";
 
     private static bool WantsGroups(ClusterState state) => state.Users.Values.Any(stored => stored.User.Spec.OidcGroup is not null);
 
-    private static async Task<LoginStart> StartAsync(ApiRequest request, ClusterState state, OidcProvider provider)
+    private static async Task<LoginStart> StartAsync(ApiRequest request, LoginRequest wanted, ClusterState state, OidcProvider provider)
     {
-        var wanted = await request.StrictBodyAsync<LoginRequest>();
         var scope = await provider.ChooseScopeAsync(WantsGroups(state), request.Stop);
         return wanted.IsDevice
             ? await provider.AuthorizeDeviceAsync(scope, request.Stop)
@@ -48,10 +49,11 @@ public sealed class OidcApi(Func<ICluster> requireCluster, Func<NodeId> self, Ca
 
     private string? FindProvider() => requireCluster().Current.Swarm?.Spec.Oidc is { } config ? new Uri(config.Issuer).Host : null;
 
-    /// <summary>Asks the leader first, so that a cluster without one uses up no code.</summary>
-    private async Task<T> RunAsync<T>(ApiRequest request, Func<ApiRequest, ClusterState, OidcProvider, Task<T>> step)
+    /// <summary>A slow body holds no call's place. The leader is asked first, so that a cluster without one uses up no code.</summary>
+    private async Task<T> RunAsync<TBody, T>(ApiRequest request, Func<ApiRequest, TBody, ClusterState, OidcProvider, Task<T>> step)
     {
         request.BodyLimit = MaxBodyBytes;
+        var body = await request.StrictBodyAsync<TBody>();
         try
         {
             if (Interlocked.Increment(ref calls) > MaxCalls)
@@ -61,7 +63,7 @@ public sealed class OidcApi(Func<ICluster> requireCluster, Func<NodeId> self, Ca
                 404, "this cluster has no single sign-on: ask an admin for a token, and set ORCH_TOKEN");
             var secret = state.SecretData(config.Secret) is { } data ? Encoding.UTF8.GetString(data).Trim() : null;
             using var provider = new OidcProvider(config, secret, Connect(config), time);
-            return await step(request, state, provider);
+            return await step(request, body, state, provider);
         }
         catch (ClusterUnavailableException unavailable)
         {
@@ -73,9 +75,8 @@ public sealed class OidcApi(Func<ICluster> requireCluster, Func<NodeId> self, Ca
         }
     }
 
-    private async Task<LoginResult> FinishAsync(ApiRequest request, ClusterState state, OidcProvider provider)
+    private async Task<LoginResult> FinishAsync(ApiRequest request, LoginGrant grant, ClusterState state, OidcProvider provider)
     {
-        var grant = await request.StrictBodyAsync<LoginGrant>();
         if (grant.Code.Length == 0 || grant.Verifier.Length == 0)
             throw new ApiException(400, "a login needs its Code and its Verifier");
         var tokens = await provider.RedeemAsync(grant, RedirectUri(request), request.Stop);
