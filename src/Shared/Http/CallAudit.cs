@@ -51,8 +51,8 @@ public sealed class CallAudit(ILogger log, TimeProvider time)
     }
 
     /// <summary>Records a call that is refused before it reaches a route.</summary>
-    public void RecordRefusal(HttpContext http, string client) =>
-        Write(Describe(http, client, "") with { Status = StatusCodes.Status401Unauthorized });
+    public void RecordRefusal(HttpContext http, string client, string? purpose = null) =>
+        Write(Describe(http, client, "") with { Status = StatusCodes.Status401Unauthorized, Purpose = purpose });
 
     /// <param name="serve">Responds to the call, also with its errors.</param>
     internal async Task RunAsync(ApiRequest request, ApiRoute route, Func<Task> serve)

@@ -22,7 +22,18 @@ public sealed class RoleTests
         await users.Admin.ShowsAsync("events --audit --filter user=ci --filter stack=shop", "container exec .*, command=.*, stack=shop");
         await users.Admin.ShowsAsync("events --audit", "refuse DELETE [^ ]*/services/bank_web");
         await users.Admin.ShowsAsync("user ls", "ago from [0-9.]+");
+        await PermittedReadsAreNoRefusalsAsync(users);
         await RemovalEndsAllAccessAsync(users);
+    }
+
+    private static async Task PermittedReadsAreNoRefusalsAsync(UserClients users)
+    {
+        var reader = (users with { DeployerToken = await users.Admin.RunAsync("user create reader --role deployer --stack shop") }).Deployer;
+        foreach (var command in (string[])["volume ls", "service ls", "stack ls", "route ls", "node ls"])
+            await reader.RunAsync(command);
+        await reader.RefusedAsync("user ls", "needs an admin");
+        var records = await users.Admin.EventuallyAsync("events --audit --filter user=reader", "/orch/users");
+        Assert.Single(records.Split('\n'));
     }
 
     private static async Task NoRouteShowsAnotherStackAsync(UserClients users)

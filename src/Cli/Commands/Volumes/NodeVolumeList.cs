@@ -1,6 +1,7 @@
 using Orchestrator.Cli.Client;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Users;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Shared.Volumes;
 
@@ -27,7 +28,10 @@ internal sealed class NodeVolumeList(IReadOnlyList<NodeStorage> nodes, IReadOnly
     {
         try
         {
-            return await client.GetAsync<IReadOnlyList<NodeStorage>>($"{PathOf(volume)}&size=0", stop);
+            // A deployer's attempt would stand in the audit log as a refusal.
+            var mayBeUser = client.Address is { Tcp: not null } or { Token: not null };
+            var isDeployer = mayBeUser && (await client.GetAsync<UserSpec>("/orch/whoami", stop)).Role == UserRole.Deployer;
+            return isDeployer ? [] : await client.GetAsync<IReadOnlyList<NodeStorage>>($"{PathOf(volume)}&size=0", stop);
         }
         catch (EngineException e) when (VolumeQueries.IsUnknown(e))
         {

@@ -86,7 +86,7 @@ public sealed class OidcApi(Func<ICluster> requireCluster, Func<NodeId> self, Ca
         var plan = LoginPlan.Create(state.Users.Values.Select(stored => stored.User), identity, grant.User, time.GetUtcNow());
         if (plan.Refusal is { } refusal)
         {
-            audit.RecordRefusal(request.Http, AuditRecord.StrangerPrefix + identity.Person);
+            audit.RecordRefusal(request.Http, AuditRecord.StrangerPrefix + identity.Person, "log in");
             throw new ApiException(403, ControlCharacters.Escape(refusal));
         }
 
