@@ -34,6 +34,7 @@ public sealed class RoleTests
         await reader.RefusedAsync("user ls", "needs an admin");
         var records = await users.Admin.EventuallyAsync("events --audit --filter user=reader", "/orch/users");
         Assert.Single(records.Split('\n'));
+        await users.Admin.RunAsync("user rm reader");
     }
 
     private static async Task NoRouteShowsAnotherStackAsync(UserClients users)
