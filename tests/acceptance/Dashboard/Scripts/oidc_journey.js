@@ -171,7 +171,8 @@ step('a new key of the provider counts at once', async () => {
 });
 
 step('a wrong client secret and a new address of the dashboard are explained', async () => {
-    await admin('secret update sso ca.pem');
+    fs.writeFileSync(`${folder}/former`, 'a former secret');
+    await admin('secret update sso former');
     await expect(orch('new', `--tlscacert ca.pem user login ${host}`), 1, /"orch secret update sso FILE"/);
     await admin('secret update sso secret');
     await admin('swarm update --proxy-https-port 8443', /:8443\/oidc\/callback/);
