@@ -51,16 +51,16 @@ public sealed class ApiUser(ClusterUser user)
     };
 
     /// <summary>Whether this call of a deployer finds the stack's objects.</summary>
-    public bool Sees(string? stack) => stack is not null && (Spec.HasStack(stack) || (IsViewing && UserGrants.Views(Spec, stack)));
+    public bool Sees(string? stack) => Owns(stack) || ViewsStack(stack);
 
     /// <summary>The same for the service with this id.</summary>
-    public bool SeesService(string id) => OwnsService(id) || (IsViewing && Sees(Views!.FindStackOfService(id)));
+    public bool SeesService(string id) => OwnsService(id) || ViewsStack(Views?.FindStackOfService(id));
 
     /// <summary>From now on, the call finds only the deployer's own objects, and gets them as they are.</summary>
     public void EndViewing() => IsViewing = false;
 
     /// <summary>For a call about one stack. A log or a history does not say whose it is, so it stays redacted without this.</summary>
-    public void NarrowTo(string? stack) => IsViewing &= stack is null || !Spec.HasStack(stack);
+    public void NarrowTo(string? stack) => IsViewing &= !Owns(stack);
 
     /// <summary>Narrows the call to the stack that it names.</summary>
     /// <exception cref="ApiException">403: the call does not find the stack.</exception>
@@ -102,7 +102,7 @@ public sealed class ApiUser(ClusterUser user)
         }
 
         // A deployer gets its own specs unchanged, because an update sends them back.
-        isAllRedacted = Spec.Role == UserRole.Viewer || (Spec.Role == UserRole.Deployer && route.Permission == Permission.Basic);
+        isAllRedacted = (Spec.Role, route.Permission) is (UserRole.Viewer, _) or (UserRole.Deployer, Permission.Basic);
         IsViewing = Views is not null && route.Permission == Permission.ReadStack;
     }
 
@@ -116,4 +116,8 @@ public sealed class ApiUser(ClusterUser user)
         var isRefusal = error.Status is 403 or 404 && route.Permission is Permission.Deploy or Permission.Exec;
         return isRefusal && at > 0 ? Views?.RefuseChange(route.Template[at - 1], request.Argument(route.Template[at][1..^1])) : null;
     }
+
+    private bool Owns(string? stack) => stack is not null && Spec.HasStack(stack);
+
+    private bool ViewsStack(string? stack) => IsViewing && stack is not null && UserGrants.Views(Spec, stack);
 }

@@ -13,8 +13,8 @@ public static class OidcValidation
     public static IReadOnlyList<Problem> Check(OidcConfig config)
     {
         var found = new ProblemCollector();
-        var isUrl = Uri.TryCreate(config.Issuer, UriKind.Absolute, out var url) && IsWord(config.Issuer);
-        var isIssuer = isUrl && url is { Scheme: "https", UserInfo: "", Query: "", Fragment: "" };
+        var url = Uri.TryCreate(config.Issuer, UriKind.Absolute, out var parsed) ? parsed : null;
+        var isIssuer = IsWord(config.Issuer) && url is { Scheme: "https", UserInfo: "", Query: "", Fragment: "" };
         found.When(!isIssuer, "Oidc.Issuer", "the issuer must be a URL with https://, such as https://accounts.google.com");
         found.When(!IsWord(config.Client), "Oidc.Client", "single sign-on needs the cluster's client ID at the provider: --oidc-client ID");
         ProxyValidation.Secret(found, "Oidc.Secret", config.Secret);
@@ -31,8 +31,11 @@ public static class OidcValidation
             yield return new("OidcGroup", $"a group's name has up to {MaxLength} characters, and no control characters");
     }
 
-    private static bool IsAddress(string text) =>
-        IsWord(text) && text.Split('@') is [not "", not ""] && text.AsSpan().IndexOfAny("*,<>") < 0;
+    private static bool IsAddress(string text)
+    {
+        var namesOnePerson = text.Split('@') is [not "", not ""] && text.AsSpan().IndexOfAny("*,<>") < 0;
+        return IsWord(text) && namesOnePerson;
+    }
 
     private static bool IsGroup(string text) => text.Length <= MaxLength && !text.Any(char.IsControl);
 

@@ -23,7 +23,7 @@ public sealed record ClusterUser
     /// <summary>Filled in for API responses. Null: the user has no quota.</summary>
     public QuotaUse? QuotaUse { get; init; }
 
-    /// <summary>Set for a caller who has logged in through the provider.</summary>
+    /// <summary>The caller's login through the provider; null for a lasting token.</summary>
     [JsonIgnore] public UserSession? Session { get; init; }
 
     /// <summary>The members of a group share a user, so their name also has the person: <c>user:dev/bob@shop.example</c>.</summary>

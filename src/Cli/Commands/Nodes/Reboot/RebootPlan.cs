@@ -63,8 +63,8 @@ internal sealed record RebootPlan(IReadOnlyList<string> Problems, IReadOnlyList<
         return from service in work.Services
                where single.Contains(service.Id) && !service.Spec.Mode.IsJob && !Dialect.Of(service.Spec.Labels).HasComposeLifecycle
                let name = service.Spec.Name
-               select $"the service {name} would stay down, because its restart condition is none: change that, {Ignore(name)} "
-                   + $"and then run 'orch service update --force {name}'";
+               select $"the service {name} is never restarted, so it would stay down: give it a restart policy, {Ignore(name)} "
+                   + $"and afterwards run 'orch service update --force {name}'";
     }
 
     /// <summary>A drain stops its replicas by and by, so they would be missing during the reboot of another node.</summary>
