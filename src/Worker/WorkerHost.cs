@@ -220,6 +220,12 @@ public sealed partial class WorkerHost : IAsyncDisposable
         CsiInfo = await clusterVolumes.Plugins.DescribeAsync(),
     };
 
+    /// <inheritdoc cref="AttachedContainers.Enter"/>
+    public void EnterCluster(IDispatcher dispatcher, NodeId node) => attached.Enter(dispatcher, node);
+
+    /// <inheritdoc cref="AttachedContainers.Leave"/>
+    public void LeaveCluster() => attached.Leave();
+
     /// <summary>Runs the node's agent until cancelled; the containers keep running. Returns if the host is a refused clone.</summary>
     public async Task RunAgentAsync(
         IDispatcher dispatcher, BootRecord boot, NodeImages images, VolumePeerConnect peers, IApiForwarding proxy, CancellationToken stop)

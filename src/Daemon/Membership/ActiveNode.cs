@@ -148,6 +148,7 @@ internal sealed class ActiveNode : IAsyncDisposable
         await UseAddressAsync(services, stop);
         parts.Worker.Images.UseNodes(Managers.ToNode);
         await parts.Floating.InspectAsync(stop);
+        parts.Worker.EnterCluster(Managers.Dispatcher, Boot.Node);
         loops.Start("agent", RunAgentAsync, LoopFailurePolicy.Restart);
         loops.Start("dial-back", CreateDialBack().RunAsync, LoopFailurePolicy.Restart);
         var addresses = new AddressWatch(Identity, new(parts.Time, log));
@@ -231,6 +232,7 @@ internal sealed class ActiveNode : IAsyncDisposable
         ready = false;
         await leaving.CancelAsync();
         await loops.DisposeAsync();
+        parts.Worker.LeaveCluster();
         parts.Worker.Images.UseNodes(null);
         stopped.TrySetResult();
         await watching;

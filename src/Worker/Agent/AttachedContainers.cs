@@ -100,10 +100,18 @@ internal sealed class AttachedContainers(Func<IReadOnlyList<ContainerSnapshot>> 
         return membershipChanged.UntilAsync(() => stored > outdated, SessionTimeout, time, stop);
     }
 
-    /// <summary>Sends the list after each change until cancelled: when the node leaves the cluster or the daemon stops.</summary>
-    internal async Task RunAsync(IDispatcher dispatcher, NodeId node, CancellationToken stop)
+    /// <summary>
+    /// Called before the API is served. The agent starts later, and a request in between must not be answered as on a host in no cluster.
+    /// </summary>
+    internal void Enter(IDispatcher dispatcher, NodeId node) =>
+        UpdateMembership(now => now ?? new(dispatcher, node, Session: null, Sequence: 0, time.GetTimestamp()));
+
+    /// <summary>Called after the agent has ended for good: the node leaves the cluster, or the daemon stops.</summary>
+    internal void Leave() => UpdateMembership(_ => null);
+
+    /// <summary>Sends the list after each change until cancelled.</summary>
+    internal async Task RunAsync(CancellationToken stop)
     {
-        UpdateMembership(_ => new(dispatcher, node, Session: null, Sequence: 0, time.GetTimestamp()));
         try
         {
             while (true)
@@ -115,7 +123,7 @@ internal sealed class AttachedContainers(Func<IReadOnlyList<ContainerSnapshot>> 
         }
         finally
         {
-            UpdateMembership(_ => null);
+            End();
             Refuse(Ended, null);
         }
     }

@@ -86,7 +86,7 @@ internal sealed class NodeAgent(
         if (options.ClusterVolumes is { } csi)
             Start("releasing cluster volumes", token => csi.RunAsync(dispatcher, options.Node, token));
         if (attached is not null)
-            Start("attaching containers to the cluster's networks", token => attached.RunAsync(dispatcher, options.Node, token));
+            Start("attaching containers to the cluster's networks", attached.RunAsync);
         if (options.Volumes is var (volumes, connect))
             Start("running volumes", token => volumes.RunAsync(dispatcher, options.Node, UnlessMoved(connect), token));
         if (options.Boot is { } boot)

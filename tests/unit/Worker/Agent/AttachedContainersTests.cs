@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 using Orchestrator.Shared.Model;
 using Orchestrator.Tests.Unit.Worker.Engine.Containers;
 using Orchestrator.Worker.Agent;
@@ -22,6 +23,18 @@ public sealed class AttachedContainersTests : IAsyncDisposable
 
     [Fact]
     public async Task A_host_in_no_cluster_knows_none_of_its_networks() => Assert.Null(await attached.FindAsync("net", ends.Token));
+
+    [Fact]
+    public async Task A_node_whose_agent_has_not_started_waits_for_a_session_and_then_refuses()
+    {
+        var time = new FakeTimeProvider();
+        var booting = new AttachedContainers(() => [], time, NullLogger.Instance);
+        booting.Enter(manager, Me);
+        var found = booting.FindAsync("net", ends.Token);
+        Assert.False(found.IsCompleted);
+        time.Advance(TimeSpan.FromMinutes(1));
+        Assert.Equal(NetworkFault.Unreachable, (await Assert.ThrowsAsync<NetworkException>(() => found)).Fault);
+    }
 
     [Fact]
     public async Task Each_session_gets_the_existing_attachments_and_none_that_never_came_to_exist()
@@ -65,6 +78,7 @@ public sealed class AttachedContainersTests : IAsyncDisposable
         await FakeHost.UntilAsync(() => manager.Attached.Count == 1, "the manager knows it");
         await ends.CancelAsync();
         await running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        attached.Leave();
         Assert.Equal(NetworkFault.Unreachable, (await Assert.ThrowsAsync<NetworkException>(() => asked)).Fault);
     }
 
@@ -77,7 +91,8 @@ public sealed class AttachedContainersTests : IAsyncDisposable
 
     private void Run()
     {
-        running = attached.RunAsync(manager, Me, ends.Token);
+        attached.Enter(manager, Me);
+        running = attached.RunAsync(ends.Token);
         attached.Begin("s");
     }
 
