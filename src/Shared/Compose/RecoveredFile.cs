@@ -35,6 +35,12 @@ public sealed class RecoveredFile(StackSpec spec, string stack, Func<string, str
         return named.Length > 0 && (named == image || named == bare || $"{named}:latest" == bare) ? named : image;
     }
 
+    /// <summary>Null unless a deploy has given all services the same one.</summary>
+    internal Dialect? Dialect { get; } =
+        spec.Services.Select(service => Dialect.FromLabels(service.Labels)).Distinct().ToList() is [var only] ? only : null;
+
+    internal bool RollsBack => spec.OnFailure == DeployFailureAction.Rollback;
+
     private Func<SecretSpec, string?>? VariableOf { get; init; }
 
     /// <summary>A name as the file has it: without the stack's prefix.</summary>
@@ -56,7 +62,8 @@ public sealed class RecoveredFile(StackSpec spec, string stack, Func<string, str
             Config(config.Name);
         if (networks.TryGetValue("default", out var usual) && usual.IsEmpty)
             networks.Remove("default"); // every stack has it
-        var own = new YamlMap().Add("on_failure", spec.OnFailure?.ToWireName()).Add("protected", spec.IsProtected == true);
+        var own = new YamlMap().Add("dialect", Dialect?.Name).Add("on_failure", spec.OnFailure?.ToWireName())
+            .Add("protected", spec.IsProtected == true);
         return new YamlMap().Add(ComposeNames.Extension, own)
             .Add("services", services).Add("networks", All(networks)).Add("volumes", Volumes)
             .Add("configs", All(configs)).Add("secrets", All(secrets));
@@ -82,7 +89,7 @@ public sealed class RecoveredFile(StackSpec spec, string stack, Func<string, str
             .AddDisabled("enable_ipv4", own.EnableIpv4 == false)
             .Add("enable_ipv6", own.EnableIpv6 == true)
             .Add("ipam", Ipam(own.Ipam))
-            .Add("labels", Own(own.Labels));
+            .Add("labels", Own(own.Labels).Where(label => label.Key != Dialect.Label));
         return key;
     }
 

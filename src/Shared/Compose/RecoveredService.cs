@@ -16,6 +16,7 @@ internal sealed class RecoveredService(ServiceSpec service, RecoveredFile file)
 
     private readonly TaskSpec task = service.TaskTemplate;
     private readonly ContainerSpec container = service.TaskTemplate.ContainerSpec ?? new();
+    private readonly RecoveredRules rules = new(service, file);
 
     internal YamlMap Write()
     {
@@ -59,6 +60,7 @@ internal sealed class RecoveredService(ServiceSpec service, RecoveredFile file)
             .Add("oom_score_adj", container.OomScoreAdj)
             .Add("logging", new YamlMap().Add("driver", task.LogDriver?.Name).Add("options", task.LogDriver?.Options))
             .Add("labels", RecoveredFile.Own(container.Labels))
+            .Add("restart", rules.ShortPolicy)
             .Add("deploy", Deploy())
             .Add("x-orch", new YamlMap()
                 .Add("routes", YamlMap.List((service.Orch?.Routes ?? []).Select(r => RecoveredSettings.Route(r, file))))
@@ -82,6 +84,14 @@ internal sealed class RecoveredService(ServiceSpec service, RecoveredFile file)
 
     private YamlMap Deploy()
     {
+        var deploy = ClusterKeys();
+        var labels = rules.ListLabels(isSingleContainer: deploy.IsEmpty);
+        return deploy.Add("labels", labels)
+            .Add("resources", new YamlMap().Add("limits", Amounts(task.Resources?.Limits)).Add("reservations", Reservations()));
+    }
+
+    private YamlMap ClusterKeys()
+    {
         var (mode, placement) = (service.Mode, task.Placement ?? new());
         var replicas = mode.ReplicatedJob?.TotalCompletions ?? mode.Replicated?.Replicas;
         return new YamlMap()
@@ -89,9 +99,6 @@ internal sealed class RecoveredService(ServiceSpec service, RecoveredFile file)
                 "global", { GlobalJob: not null } => "global-job", { ReplicatedJob: not null } => "replicated-job", _ => null })
             .Add("replicas", replicas is null or 1 ? null : YamlMap.Number(replicas.Value))
             .Add("endpoint_mode", service.EndpointSpec?.Mode is "dnsrr" ? "dnsrr" : null)
-            .Add("labels", RecoveredFile.Own(service.Labels))
-            .Add("resources",
-                new YamlMap().Add("limits", Amounts(task.Resources?.Limits)).Add("reservations", Reservations()))
             .Add("placement", new YamlMap().Add("constraints", placement.Constraints)
                 .Add("preferences",
                     YamlMap.List(placement.Preferences.Select(p => new YamlMap().Add("spread", p.Spread?.SpreadDescriptor).Node)))
@@ -113,7 +120,7 @@ internal sealed class RecoveredService(ServiceSpec service, RecoveredFile file)
         .Add("count", request.DeviceIds.Count > 0 || request.Count == DeviceRequest.All ? null : YamlMap.Number(request.Count))
         .Add("device_ids", request.DeviceIds).Add("capabilities", request.Capabilities is [var first, ..] ? first : null).Node;
 
-    private YamlMap Restart() => task.RestartPolicy is not { } policy ? new() : new YamlMap()
+    private YamlMap Restart() => rules.LongPolicy is not { } policy ? new() : new YamlMap()
         .Add("condition",
             policy.Condition switch { RestartCondition.None => "none", RestartCondition.OnFailure => "on-failure", _ => "any" })
         .Add("delay", policy.Delay).Add("max_attempts", policy.MaxAttempts ?? 0).Add("window", policy.Window);

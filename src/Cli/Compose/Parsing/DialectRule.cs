@@ -13,7 +13,7 @@ internal static class DialectRule
     /// <param name="version">The file's <c>version</c>. Swarm's files have 3 or 3.x, and Compose needs none.</param>
     internal static DialectChoice Choose(Dialect? stated, DeployedStack stack, IReadOnlyList<MapReader> services, string? version)
     {
-        // The file that the dashboard makes of a stack has the stored labels.
+        // A file may state the dialect as a label, like one that the dashboard has made of a stack with mixed dialects.
         var inFile = services.Select(service => Dialect.FromLabels(service.Map("deploy")?.Labels("labels") ?? []));
         var deployed = stack.Services.Select(one => Dialect.FromLabels(one.Labels) ?? stack.RecordedDialect ?? Dialect.Of(one.Labels));
         var known = stated ?? FindOnly(deployed) ?? FindOnly(inFile);

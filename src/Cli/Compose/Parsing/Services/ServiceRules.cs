@@ -4,7 +4,7 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Cli.Compose.Parsing.Services;
 
 /// <summary>Derives the <see cref="ComposeRules"/> of one service from its keys and the stack's dialect.</summary>
-/// <param name="onFailure">The stack's setting. A stack that rolls back wants to know of a failure soon.</param>
+/// <param name="onFailure">The stack's setting.</param>
 internal sealed class ServiceRules(DeployedStack stack, Dialect dialect, MapReader body, DeployFailureAction? onFailure)
 {
     /// <summary>Gives the service its restart policy, and the labels that record its rules.</summary>
@@ -33,20 +33,12 @@ internal sealed class ServiceRules(DeployedStack stack, Dialect dialect, MapRead
         return service with { ServiceLabels = labels };
     }
 
-    private IEnumerable<string> Choose(ComposeService service)
+    private IEnumerable<string> Choose(ComposeService service) => new RuleKeys(dialect)
     {
-        if (service.Mode.IsJob)
-            yield break;
-
-        // Any other key of "deploy" is written for a cluster, which replaces what ends or is unhealthy.
-        var isSingleContainer = body.Map("deploy")?.Entries.All(setting => setting.Key is "resources" or "labels") ?? true;
-        if (isSingleContainer && service.Canary is null && onFailure != DeployFailureAction.Rollback)
-            yield return ComposeRules.SlowStart;
-        if (service is not { RestartPolicy: null, Ports.Count: 0, Routes.Count: 0, Autoscale: null })
-            yield break;
-        yield return ComposeRules.OneShot;
-        var staysEnded = (isSingleContainer && dialect.LeavesEnded) || service.RunsAtEveryDeploy is not null;
-        if (!staysEnded)
-            yield return ComposeRules.Recycled;
-    }
+        IsJob = service.Mode.IsJob,
+        IsSingleContainer = body.Map("deploy")?.Entries.All(setting => setting.Key is "resources" or "labels") ?? true,
+        FailsFast = service.Canary is not null || onFailure == DeployFailureAction.Rollback,
+        IsMeantToRun = service is not { RestartPolicy: null, Ports.Count: 0, Routes.Count: 0, Autoscale: null },
+        StatesRun = service.RunsAtEveryDeploy is not null,
+    }.ListWords();
 }

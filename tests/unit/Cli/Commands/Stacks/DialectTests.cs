@@ -155,6 +155,28 @@ public sealed class DialectTests : MountScene
         Assert.Equal(fresh, ModelJson.Digest(Spec));
     }
 
+    [Theory]
+    [InlineData("")]
+    [InlineData("restart: unless-stopped")]
+    [InlineData("restart: 'on-failure:3'")]
+    [InlineData("restart: 'no', deploy: {resources: {limits: {memory: 1G}}}")]
+    [InlineData("ports: ['80:80']")]
+    [InlineData("x-orch: {run: every-deploy}")]
+    [InlineData("deploy: {mode: replicated-job}")]
+    [InlineData("deploy: {restart_policy: {condition: on-failure}}")]
+    [InlineData(ForSwarm)]
+    [InlineData("deploy: {labels: {orch.compose: keys}}", true)]
+    public async Task The_file_that_is_made_of_a_stack_has_only_the_labels_that_its_user_has_set(string keys, bool hasLabel = false)
+    {
+        await DeployAsync(WithWeb(keys));
+        var (deployed, recovered) = (ModelJson.Digest(Spec), ComposeWriter.Write(RecoveredFile.Build(Spec, "app", name => name)));
+
+        await DeployAsync(recovered);
+
+        Assert.Equal(hasLabel, recovered.Contains("orch.", StringComparison.Ordinal));
+        Assert.Equal(deployed, ModelJson.Digest(Spec));
+    }
+
     [Fact]
     public async Task The_file_that_is_made_of_a_stack_gives_a_new_stack_the_same_dialect()
     {
