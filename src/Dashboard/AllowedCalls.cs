@@ -49,7 +49,7 @@ internal static class AllowedCalls
         "POST /api/containers/{id}/kill", "DELETE /api/containers/{id}",
         "POST /api/containers/{id}/exec", "POST /api/exec/{id}/resize",
         "PUT /api/orch/stacks/{name}", "DELETE /api/orch/stacks/{name}", "POST /api/orch/stacks/{name}/env",
-        "POST /api/orch/stacks/{name}/start",
+        "POST /api/orch/stacks/{name}/start", "PUT /api/orch/watches/{name}", "POST /api/orch/watches/{name}/preview",
         "GET /api/orch/users", "POST /api/orch/users/create", "POST /api/orch/users/{name}/update", "POST /api/orch/users/{name}/rotate",
         "DELETE /api/orch/users/{name}",
         "POST /api/networks/create", "DELETE /api/networks/{id}",

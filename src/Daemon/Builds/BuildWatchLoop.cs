@@ -28,9 +28,6 @@ internal sealed class BuildWatchLoop(
     /// <summary>The interval at which a build checks whether it is still wanted.</summary>
     private static readonly TimeSpan CancelPollInterval = TimeSpan.FromSeconds(1);
 
-    /// <summary>The timeout for a Git server to name a branch's commit.</summary>
-    private static readonly TimeSpan GitTimeout = TimeSpan.FromMinutes(1);
-
     /// <summary>The tags being built, and the stack watches. A push and a deploy go by the tag, so two builds must not share one.</summary>
     private ImmutableHashSet<string> building = [];
 
@@ -61,18 +58,13 @@ internal sealed class BuildWatchLoop(
 
     private async Task<(string? Head, string Problem)> HeadAsync(BuildWatch watch, CancellationToken stop)
     {
-        using var deadline = new Deadline(GitTimeout, time, stop);
         try
         {
-            return (await branches.HeadAsync(watch.Source, deadline.Token), "");
+            return (await BranchHead.FindAsync(branches.HeadAsync, watch.Source, time, stop), "");
         }
         catch (ImageException failure)
         {
             return (null, failure.Message);
-        }
-        catch (OperationCanceledException) when (!stop.IsCancellationRequested)
-        {
-            return (null, $"the Git server did not answer within {GitTimeout.TotalSeconds} s");
         }
     }
 
@@ -100,14 +92,15 @@ internal sealed class BuildWatchLoop(
         }
     }
 
-    private async Task BuildAndReportAsync(Config config, BuildWatch watch, string head, CancellationToken stop)
+    private async Task BuildAndReportAsync(Config config, BuildWatch approved, string head, CancellationToken stop)
     {
+        var watch = approved with { Approval = null };
         var activity = watch.IsOfStack ? "deploying" : "building";
         var begun = watch with { Builder = managers().Self.Value, State = $"{activity} {Short(head)}", Log = "" };
         if (await ReportAsync(config, begun, stop) is not { } version)
             return; // somebody has changed or removed the watch
         log.BuildBegins(watch.Name, head);
-        if (await BuildAsync(config.Id, version, watch, head, stop) is not { } built)
+        if (await BuildAsync(config.Id, version, approved, head, stop) is not { } built)
         {
             log.BuildStopped(watch.Name, head);
             return;

@@ -13,7 +13,7 @@ namespace Orchestrator.Daemon.Builds;
 /// One build of a watched branch. It runs <c>orch build</c>, <c>orch push</c> and <c>orch stack deploy</c>, as a person would.
 /// A stack watch runs only the last.
 /// </summary>
-internal sealed class WatchedBuild(SwarmParts parts)
+internal sealed class WatchedBuild(SwarmParts parts, BuildWatch watch, string commit)
 {
     /// <summary>The log is part of the cluster's state, so it has to stay small.</summary>
     private const int MaxLines = 200;
@@ -28,16 +28,13 @@ internal sealed class WatchedBuild(SwarmParts parts)
 
     private readonly Queue<string> lines = new();
 
-    /// <summary>The stack file can read these variables. The daemon calls the registries, with the logins of root's client.</summary>
-    private readonly Dictionary<string, string> environment = ChildEnvironment.Create("DOCKER_CONFIG");
-
     /// <summary>The loop that starts these builds on a manager.</summary>
     internal static BuildWatchLoop Loop(ManagerHost manager, SwarmParts parts) => new(
         manager.Cluster, () => manager.Managers.View,
         new(parts.Worker.Builds.CommitOfAsync, async (watch, commit, stop) =>
         {
-            var build = new WatchedBuild(parts);
-            return (await build.RunAsync(watch, commit, stop), build.Log);
+            var build = new WatchedBuild(parts, watch, commit);
+            return (await build.RunAsync(stop), build.Log);
         }),
         parts.Time, parts.Logs.CreateLogger("Orchestrator.Daemon.Builds"));
 
@@ -51,16 +48,24 @@ internal sealed class WatchedBuild(SwarmParts parts)
         }
     }
 
-    /// <summary>Builds a commit, and returns the result in a word or two.</summary>
-    internal async Task<string> RunAsync(BuildWatch watch, string commit, CancellationToken stop)
+    /// <summary>The stack file can read these variables. The daemon calls the registries, with the logins of root's client.</summary>
+    /// <param name="root">The top of the fetched files. The stack may mount those outside its folder too.</param>
+    internal static Dictionary<string, string> CreateEnvironment(string commit, string root) =>
+        new(ChildEnvironment.Create("DOCKER_CONFIG"), StringComparer.Ordinal)
+        {
+            [GitCommit.Variable] = commit, // the fetched folder is not a checkout
+            [ProjectPath.ConfineVariable] = root,
+        };
+
+    /// <summary>Builds the commit, and returns the result in a word or two.</summary>
+    internal async Task<string> RunAsync(CancellationToken stop)
     {
-        environment[GitCommit.Variable] = commit; // the fetched folder is not a checkout
         var builds = parts.Worker.Builds;
         try
         {
             return await (watch.IsOfStack
-                ? builds.WithRepositoryAsync(watch.Source, commit, (root, folder) => DeployAsync(watch, root, folder, stop), stop)
-                : builds.WithFolderAsync(watch.Source, commit, folder => BuildAsync(watch, folder, stop), stop));
+                ? builds.WithRepositoryAsync(watch.Source, commit, (root, folder) => DeployAsync(root, folder, stop), stop)
+                : builds.WithFolderAsync(watch.Source, commit, folder => BuildAsync(folder, stop), stop));
         }
         catch (ImageException failure)
         {
@@ -80,31 +85,30 @@ internal sealed class WatchedBuild(SwarmParts parts)
         return isFoundByDeploy ? [] : ["--compose-file", file];
     }
 
-    private async Task<string> BuildAsync(BuildWatch watch, string folder, CancellationToken stop)
+    private async Task<string> BuildAsync(string folder, CancellationToken stop)
     {
-        if (!await OrchAsync(folder, stop, "build", "--tag", watch.Tag, "."))
+        if (!await OrchAsync(folder, folder, stop, "build", "--tag", watch.Tag, "."))
             return $"{BuildWatch.FailedTo}build";
-        if (watch.Push && !await OrchAsync(folder, stop, "push", "--", watch.Tag))
+        if (watch.Push && !await OrchAsync(folder, folder, stop, "push", "--", watch.Tag))
             return $"{BuildWatch.FailedTo}push";
         if (watch.Deploys)
-            return await DeployAsync(watch, folder, folder, stop);
+            return await DeployAsync(folder, folder, stop);
         return watch.Push ? "pushed" : "built";
     }
 
-    /// <param name="root">The top of the fetched files. The stack may mount those outside its folder too.</param>
-    private async Task<string> DeployAsync(BuildWatch watch, string root, string folder, CancellationToken stop)
+    private async Task<string> DeployAsync(string root, string folder, CancellationToken stop)
     {
-        environment[ProjectPath.ConfineVariable] = root;
         var files = FileArguments(watch, name => File.Exists(Path.Combine(folder, name)));
-        string[] arguments = ["stack", "deploy", .. files, "--accept", QuestionCodes.ServiceRemoved, "--", watch.Name];
-        return await OrchAsync(folder, stop, arguments) ? "deployed" : $"{BuildWatch.FailedTo}deploy";
+        var approved = watch.Approval?.Commit == commit ? watch.Approval.Flags : [];
+        string[] arguments = ["stack", "deploy", .. files, "--accept", QuestionCodes.ServiceRemoved, .. approved, "--", watch.Name];
+        return await OrchAsync(root, folder, stop, arguments) ? "deployed" : $"{BuildWatch.FailedTo}deploy";
     }
 
-    private async Task<bool> OrchAsync(string folder, CancellationToken stop, params string[] arguments)
+    private async Task<bool> OrchAsync(string root, string folder, CancellationToken stop, params string[] arguments)
     {
         var orch = new ChildProcess([.. parts.Options.OwnClient, .. arguments])
         {
-            Folder = folder, Environment = environment, OnLine = Add,
+            Folder = folder, Environment = CreateEnvironment(commit, root), OnLine = Add,
         };
         Add($"$ orch {string.Join(' ', arguments)}");
         var exit = await orch.RunAsync(Timeout, parts.Time, stop);

@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Daemon.Api;
 using Orchestrator.Daemon.ApiForwarding;
 using Orchestrator.Daemon.Backups;
+using Orchestrator.Daemon.Builds;
 using Orchestrator.Daemon.Conditions;
 using Orchestrator.Daemon.Disks;
 using Orchestrator.Daemon.Floating;
@@ -348,6 +349,7 @@ public sealed class DaemonHost
         {
             AskNodes = paths.AskNodesAsync, LookUpDigest = worker.Images.LookUpDigestAsync, ProbeFloatingAddress = probes.AskNodesAsync,
             ListSnapshots = new SnapshotApi(membership, worker.OwnedVolumes.Restic).ListOnNodeAsync,
+            Branches = new BranchPreview(worker.Builds, options.OwnClient, time).Reader,
         };
         ClusterApi.Map(router, node, host, time, logs);
         (clusterVolumes = new(node, time)).Map(router);

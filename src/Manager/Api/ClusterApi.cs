@@ -35,6 +35,9 @@ public sealed record ClusterApiHost(IHostNetworks Networks, PinImage Pin)
     /// <summary>Null: no deploy can fill volumes.</summary>
     public ListSnapshots? ListSnapshots { get; init; }
 
+    /// <summary>Null: a watch can only be created as a config.</summary>
+    public BranchReader? Branches { get; init; }
+
     /// <summary>Null: a floating address is not looked for on the LAN.</summary>
     public ProbeFloatingAddress? ProbeFloatingAddress { get; init; }
 }
@@ -63,6 +66,7 @@ public static class ClusterApi
         new StackApi(access).Map(deploys);
         new StackDeployApi(access, host, pin).Map(deploys);
         new StackEnvApi(access).Map(routes);
+        new BranchWatchApi(access, at.Branches).Map(routes);
         new MaintenanceApi(access).Map(routes);
         new StackStopApi(access).Map(routes);
         new DeployApi(access).Map(routes);

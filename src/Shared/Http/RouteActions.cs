@@ -39,7 +39,7 @@ internal static class RouteActions
         ["services command"] = "run commands in services", ["services forward"] = "forward the ports of services",
         ["services run"] = "run jobs", ["services cancel"] = "cancel jobs", ["services rollback"] = "roll back services",
         ["services preview"] = "roll back services", ["snapshots"] = "read backups", ["volumes cancel"] = "cancel restores",
-        ["PUT stacks"] = "deploy stacks",
+        ["PUT stacks"] = "deploy stacks", ["PUT watches"] = "watch branches", ["watches preview"] = "watch branches",
         ["stacks preview"] = "plan a deploy or a rollback", ["stacks files"] = "deploy stacks", ["stacks mounts"] = "deploy stacks",
         ["stacks paths"] = "deploy stacks", ["stacks rollback"] = "roll back stacks", ["stacks env"] = "change the variables of stacks",
         ["stacks maintenance"] = "switch maintenance pages on or off", ["swarm init"] = "create a cluster",

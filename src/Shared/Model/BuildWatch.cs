@@ -52,6 +52,9 @@ public sealed record BuildWatch
     /// <summary>The last lines of what the last build printed.</summary>
     public string Log { get => field ?? ""; init; } = "";
 
+    /// <summary>For the next run only.</summary>
+    public WatchApproval? Approval { get; init; }
+
     /// <summary>A stack watch only deploys its folder as the stack <see cref="Name"/>. That deploy builds what its file builds.</summary>
     public bool IsOfStack => Tag.Length == 0;
 
@@ -66,7 +69,7 @@ public sealed record BuildWatch
         return !spec.Labels.ContainsKey(Marker) || !spec.Name.StartsWith(ConfigPrefix, StringComparison.Ordinal) ? null : new()
         {
             Name = spec.Name[ConfigPrefix.Length..], Source = Encoding.UTF8.GetString(spec.Data ?? []), Tag = Label("tag"),
-            Stack = Label("stack"), Push = Label("push") == "true",
+            Stack = Label("stack"), Push = Label("push") == "true", Approval = WatchApproval.Parse(Label("approval")),
             Commit = Label("commit"), Builder = Label("builder"), State = Label("state"), Log = Label("log"), Problem = Label("problem"),
             At = DateTimeOffset.TryParse(Label("at"), CultureInfo.InvariantCulture, DateTimeStyles.RoundtripKind, out var at) ? at : null,
         };
@@ -80,7 +83,7 @@ public sealed record BuildWatch
         {
             [Marker] = Tag, [Prefix + "stack"] = Stack, [Prefix + "push"] = Push ? "true" : "false", [Prefix + "commit"] = Commit,
             [Prefix + "builder"] = Builder, [Prefix + "state"] = State, [Prefix + "at"] = At?.ToString("O", CultureInfo.InvariantCulture)
-                ?? "", [Prefix + "log"] = Log, [Prefix + "problem"] = Problem,
+                ?? "", [Prefix + "log"] = Log, [Prefix + "problem"] = Problem, [Prefix + "approval"] = Approval?.ToLabel() ?? "",
         },
     };
 

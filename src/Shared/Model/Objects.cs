@@ -16,6 +16,9 @@ public sealed record Problem(string Where, string Message)
     /// <summary>If the member is a list or a map, its item or key that the problem is about.</summary>
     public string? Item { get; init; }
 
+    /// <summary>Only for a question: the <see cref="Changes.ChangePlan.Stamp"/> of its stack, which goes back with the answer.</summary>
+    public string? Stamp { get; init; }
+
     public override string ToString() => Where.Length == 0 ? Message : $"{Where}: {Message}";
 }
 

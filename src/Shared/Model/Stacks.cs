@@ -54,6 +54,9 @@ public sealed record StackSpec
     /// <summary>Only in a request: the stack from whose latest backups the new volumes are filled.</summary>
     public string? DataFrom { get; init; }
 
+    /// <summary>Only in a request: variables as <c>NAME=VALUE</c>, which are stored with the deploy or not at all.</summary>
+    public IReadOnlyList<string>? Variables { get; init; }
+
     /// <summary>Only in a request, and only if the stack's variables have <see cref="StackEnv.Authors"/>.</summary>
     public IReadOnlyList<VariableUse>? VariableUses { get; init; }
 

@@ -1,4 +1,7 @@
+using System.Text;
 using System.Text.RegularExpressions;
+using Orchestrator.Shared.Model.Changes;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Tests.Acceptance.Dashboard;
 
@@ -33,7 +36,8 @@ public sealed partial class PastedPathTests
                     command: [sh, -c, "echo {{word}} >>/data/who; exec sleep 1d"]
                     volumes: ["./data:/data"]
                 """;
-            await curl.WithInput(file).RunAsync($"--fail-with-body -X PUT --data-binary @- {new Uri(login, $"/own/stacks/{stack}")}");
+            var body = Encoding.UTF8.GetString(ModelJson.Write(new PastedStack { Text = file }));
+            await curl.WithInput(body).RunAsync($"--fail-with-body -X PUT --json @- {new Uri(login, $"/own/stacks/{stack}")}");
             await orch.EventuallyAsync($"exec {stack}_app grep {word} /data/who");
         }
     }

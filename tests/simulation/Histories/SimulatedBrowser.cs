@@ -1,5 +1,7 @@
 using System.IO.Pipelines;
 using System.Text.RegularExpressions;
+using Orchestrator.Shared.Model.Changes;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Tests.Simulation.Histories;
 
@@ -25,7 +27,7 @@ internal static class SimulatedBrowser
             browser.DefaultRequestHeaders.Add("Sec-Fetch-Site", "same-origin");
             for (var query = "?"; ;)
             {
-                using var body = new StringContent(text);
+                using var body = new ByteArrayContent(ModelJson.Write(new PastedStack { Text = text }));
                 using var response = await browser.PutAsync(new Uri(link, $"/own/stacks/app{query}"), body);
                 var reply = await response.Content.ReadAsStringAsync();
                 var losses = Regex.Matches(reply, "(?<=\"Item\":\")[^\"]+").Select(loss => $"accept={Uri.EscapeDataString(loss.Value)}&");

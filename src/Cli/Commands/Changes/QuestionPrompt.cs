@@ -67,6 +67,7 @@ internal sealed class QuestionPrompt(Invocation call, bool isForced) : IQuestion
             catch (EngineException refused) when (refused.Problems is [{ Member: ChangePlan.LossMember }, ..])
             {
                 await AskAsync([.. refused.Problems.Select(loss => new Question(ChangePlan.LossMember, loss.Item!, loss.Message))], stop);
+                path = EngineClient.Query(path, ("stamp", refused.Problems[0].Stamp));
                 path = refused.Problems.Aggregate(path, (query, loss) => EngineClient.Query(query, ("accept", loss.Item)));
             }
         }

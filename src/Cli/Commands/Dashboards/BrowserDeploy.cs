@@ -8,9 +8,19 @@ using Orchestrator.Shared.Model.Changes;
 
 namespace Orchestrator.Cli.Commands.Dashboards;
 
+/// <summary>The answers that a form sends with its request.</summary>
+/// <param name="Accepted">The keys or the codes of the questions to which the user has said yes.</param>
+/// <param name="IsForced">The user overrides the stack's protection.</param>
+internal sealed record FormConsent(IReadOnlyList<string> Accepted, bool IsForced)
+{
+    internal (string Name, string? Value)[] Query =>
+        [("ask", "1"), ("force", IsForced ? "1" : null), .. Accepted.Select(answer => ("accept", (string?)answer))];
+
+    internal bool Accepts(Question question) => Accepted.Contains(question.Key) || Accepted.Contains(question.Code);
+}
+
 /// <summary>A deploy for a browser, which gets the messages of all stages with the manager's response.</summary>
-/// <param name="accepted">The keys of the questions to which the user has said yes.</param>
-internal abstract class BrowserFrontEnd<TResponse>(IReadOnlyList<string> accepted) : IDeployFrontEnd<TResponse>, IQuestioner
+internal abstract class BrowserFrontEnd<TResponse>(FormConsent consent) : IDeployFrontEnd<TResponse>, IQuestioner
 {
     public TerminalWriter Progress => TerminalWriter.Discard;
 
@@ -18,7 +28,7 @@ internal abstract class BrowserFrontEnd<TResponse>(IReadOnlyList<string> accepte
 
     public bool Asks => true;
 
-    protected IReadOnlyList<string> Accepted => accepted;
+    protected FormConsent Consent => consent;
 
     protected DeployNotices Notices { get; private set; } = new();
 
@@ -28,10 +38,9 @@ internal abstract class BrowserFrontEnd<TResponse>(IReadOnlyList<string> accepte
         return Task.CompletedTask;
     }
 
-    /// <summary>The page has one button for all questions, so a choice gets its safe answer.</summary>
-    public bool? FindAnswer(Question question) => question.Choice is not null ? question.ScriptAnswer
-        : accepted.Contains(question.Key) ? true
-        : null;
+    /// <summary>A form can only say yes, so it is not asked about a choice to which a script says yes too.</summary>
+    public bool? FindAnswer(Question question) =>
+        consent.Accepts(question) || question is { Choice: not null, ScriptAnswer: true } ? true : null;
 
     /// <summary>The page shows the refusal, and sends the request again with the keys.</summary>
     public Task<Dictionary<string, bool>> AskAsync(IReadOnlyList<Question> open, CancellationToken stop) =>
@@ -40,25 +49,27 @@ internal abstract class BrowserFrontEnd<TResponse>(IReadOnlyList<string> accepte
     public abstract Task<TResponse> SubmitAsync(DeployRequest request, CancellationToken stop);
 }
 
-internal sealed class BrowserDryRun() : BrowserFrontEnd<StackDryRun>([])
+internal sealed class BrowserDryRun(FormConsent consent) : BrowserFrontEnd<StackDryRun>(consent)
 {
     public override async Task<StackDryRun> SubmitAsync(DeployRequest request, CancellationToken stop)
     {
-        var dryRun = await request.DryRunAsync([("ask", "1")], stop);
+        var dryRun = await request.DryRunAsync(Consent.Query, stop);
         return dryRun with
         {
-            Warnings = [.. Notices.Warnings, .. dryRun.Warnings],
+            Before = null, After = null, // no page shows them
+            Warnings = [.. Notices.Warnings, .. dryRun.Warnings, .. request.ListBuildWarnings()],
             Plan = dryRun.Plan! with { Mounts = [.. Notices.Lines, .. dryRun.Plan.Mounts] },
             Questions = request.Questions,
         };
     }
 }
 
-internal sealed class BrowserDeploy(IReadOnlyList<string> accepted) : BrowserFrontEnd<StackReply>(accepted)
+/// <param name="digest">The <see cref="ChangePlan.Digest"/> of the plan that the user has seen.</param>
+internal sealed class BrowserDeploy(FormConsent consent, string? digest) : BrowserFrontEnd<StackReply>(consent)
 {
     public override async Task<StackReply> SubmitAsync(DeployRequest request, CancellationToken stop)
     {
-        var path = EngineClient.Query(request.Path, [("ask", "1"), .. Accepted.Select(loss => ("accept", (string?)loss))]);
+        var path = EngineClient.Query(request.Path, [.. Consent.Query, ("digest", digest)]);
         var reply = await request.SendAsync(() => path, stop);
         return reply with { Warnings = [.. Notices.Warnings, .. reply.Warnings] };
     }

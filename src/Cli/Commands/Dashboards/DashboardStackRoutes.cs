@@ -1,5 +1,4 @@
 using System.Text;
-using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Stacks;
@@ -7,6 +6,7 @@ using Orchestrator.Cli.Output;
 using Orchestrator.Dashboard;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Changes;
 
 namespace Orchestrator.Cli.Commands.Dashboards;
 
@@ -22,13 +22,12 @@ internal sealed class DashboardStackRoutes(Invocation call)
         routes.Map("POST /own/outline", SendOutlineAsync);
         routes.Map("POST /own/stacks/{name}/preview", async request =>
         {
-            var variables = ReadVariables(request);
-            var dryRun = await DeployAsync(request, variables, new BrowserDryRun());
+            var (dryRun, variables) = await DeployAsync(request, new BrowserDryRun(ReadConsent(request)));
             await request.ReplyAsync(
                 dryRun with { Warnings = [.. dryRun.Warnings, .. variables.ListPending().Select(DescribePending)] });
         });
         routes.Map("PUT /own/stacks/{name}", async request =>
-            await request.ReplyAsync(await DeployAsync(request, ReadVariables(request), new BrowserDeploy(request.Queries("accept")))));
+            await request.ReplyAsync((await DeployAsync(request, new BrowserDeploy(ReadConsent(request), request.Query("digest")))).Reply));
         routes.Map("POST /own/stacks/{name}/stop", async request =>
         {
             await StackStopCommands.StopAsync(call, request.Argument("name"), TerminalWriter.Discard, request.Stop);
@@ -36,25 +35,16 @@ internal sealed class DashboardStackRoutes(Invocation call)
         });
     }
 
-    private static async Task<byte[]> ReadTextAsync(ApiRequest request)
-    {
-        using var text = new MemoryStream();
-        await request.Http.Request.Body.CopyToAsync(text, request.Stop);
-        return text.ToArray();
-    }
+    private static FormConsent ReadConsent(ApiRequest request) => new(request.Queries("accept"), request.Flag("force"));
 
-    private static void WriteList(Utf8JsonWriter json, string name, IEnumerable<string> items)
+    private static async Task<(byte[] Text, IReadOnlyList<string> Variables)> ReadPastedAsync(ApiRequest request)
     {
-        json.WriteStartArray(name);
-        foreach (var item in items)
-            json.WriteStringValue(item);
-        json.WriteEndArray();
+        var pasted = await request.StrictBodyAsync<PastedStack>();
+        return (Encoding.UTF8.GetBytes(pasted.Text), pasted.Variables);
     }
 
     private static string DescribePending(string name) =>
         $"This file does not use the stored variable {name}. Its change takes effect with the next deploy of the project's own files.";
-
-    private StoredVariables ReadVariables(ApiRequest request) => new(call.Client, request.Argument("name"), request.Stop);
 
     private async Task SendFileAsync(ApiRequest request)
     {
@@ -62,7 +52,7 @@ internal sealed class DashboardStackRoutes(Invocation call)
         var spec = await call.Client.GetAsync<StackSpec>($"/orch/stacks/{EngineClient.Name(name)}", request.Stop);
         var networks = await call.Client.GetAsync<IReadOnlyList<Network>>("/networks", request.Stop);
         var names = networks.ToDictionary(n => n.Id.Value, n => n.Name, StringComparer.Ordinal);
-        var stored = ReadVariables(request).Stored;
+        var stored = new StoredVariables(call.Client, name, request.Stop).Stored;
         var file = stored.Inputs is { IsTextCurrent: true, Text: { } pasted }
             ? pasted
             : EditorFile.Write(spec, name, stored, names.GetValueOrDefault);
@@ -74,27 +64,24 @@ internal sealed class DashboardStackRoutes(Invocation call)
     {
         var stack = request.Query("stack") is { Length: > 0 } name ? StackDeploy.Name(name) : null;
         var variables = stack is null ? null : new StoredVariables(call.Client, stack, request.Stop);
-        var (services, unset) = PastedProject.Outline(stack ?? "stack", await ReadTextAsync(request), variables);
-        request.Http.Response.ContentType = "application/json";
-        await using var json = new Utf8JsonWriter(request.Http.Response.BodyWriter);
-        json.WriteStartObject();
-        WriteList(json, "Services", services);
-        WriteList(json, "Unset", unset);
-        json.WriteEndObject();
+        await request.ReplyAsync(PastedProject.Outline(stack ?? "stack", (await ReadPastedAsync(request)).Text, variables));
     }
 
-    private async Task<T> DeployAsync<T>(ApiRequest request, StoredVariables variables, BrowserFrontEnd<T> browser)
+    private async Task<(T Reply, StoredVariables Variables)> DeployAsync<T>(ApiRequest request, BrowserFrontEnd<T> browser)
     {
+        var (text, ofForm) = await ReadPastedAsync(request);
         var options = new DeployOptions
         {
             Tags = new("changed"), SendsCredentials = request.Query("auth") == "1", Prune = request.Query("prune") == "1",
             IsDryRun = browser is BrowserDryRun, Detach = true,
+            Variables = ofForm.Count > 0 ? ofForm : null, Stamp = request.Query("stamp"),
         };
         var stack = StackDeploy.Name(request.Argument("name"));
         if (options.SendsCredentials && call.Client.ActingToken is not null)
             throw new ApiException(403, ForeignLogins);
-        var (project, notices) = await PastedProject.ReadAsync(call, stack, await ReadTextAsync(request), variables, request.Stop);
+        var variables = new StoredVariables(call.Client, stack, request.Stop) { OfForm = ofForm };
+        var (project, notices) = await PastedProject.ReadAsync(call, stack, text, variables, request.Stop);
         await browser.ShowAsync(notices);
-        return await DeployPipeline.RunAsync(call, project, options, browser, request.Stop);
+        return (await DeployPipeline.RunAsync(call, project, options, browser, request.Stop), variables);
     }
 }

@@ -3,7 +3,6 @@ using Orchestrator.Cli.Commands.Stacks;
 using Orchestrator.Cli.Compose;
 using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Cli.Previews;
-using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Changes;
@@ -50,17 +49,9 @@ internal static class PastedProject
         return (new(file, stack, new(call.Shell, inputs.Folder) { IsEmpty = true }), new() { Warnings = warnings });
     }
 
-    /// <summary>Reads what the form asks about. The text may be unfinished, so its problems are left to the dry run.</summary>
     /// <param name="variables">Null while the stack has no name.</param>
-    /// <returns>The keys of the services, those with ports first, and the variables that need a value.</returns>
-    internal static (List<string> Services, IReadOnlyCollection<string> Unset) Outline(
-        string stack, byte[] text, StoredVariables? variables)
-    {
-        var inputs = CreateInputs(stack, text) with { Name = stack, SkipsChecks = true };
-        var services = ComposeReader.Merge(inputs with { KeepsVariables = true }).Source?.Find("services")?.Value as MappingNode;
-        var ordered = (services?.Entries ?? []).OrderBy(service => (service.Value as MappingNode)?.Find("ports") is null);
-        return ([.. ordered.Select(service => service.Key)], ComposeReader.Read(variables?.AddTo(inputs) ?? inputs).Unset);
-    }
+    internal static StackOutline Outline(string stack, byte[] text, StoredVariables? variables) =>
+        FormOutline.Read(CreateInputs(stack, text) with { Name = stack }, variables);
 
     private static ComposeInputs CreateInputs(string stack, byte[] text) =>
         new() { Files = [new(FileName, text, null)], Folder = $"{Root}/{stack}/project", Home = $"{Root}/{stack}/home" };

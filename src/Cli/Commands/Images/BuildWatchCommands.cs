@@ -35,7 +35,16 @@ internal static class BuildWatchCommands
 
     internal static async Task<int> StoreAsync(Invocation call, BuildWatch watch, CancellationToken stop)
     {
-        await call.Client.SendAsync<ConfigSpec, CreatedReply>(HttpMethod.Post, "/configs/create", watch.ToConfig(), stop);
+        try
+        {
+            await call.Client.SendAsync<ConfigSpec, CreatedReply>(HttpMethod.Post, "/configs/create", watch.ToConfig(), stop);
+        }
+        catch (EngineException taken) when (taken.Status == 409)
+        {
+            var remove = $"orch {(watch.IsOfStack ? "stack" : "build")} watch rm {ShellQuoting.Quote(watch.Name)}";
+            throw new CommandException($"watch {watch.Name} already exists. To replace it, first run: {remove}");
+        }
+
         await call.Shell.Out.WriteLineAsync(watch.Name);
         return 0;
     }

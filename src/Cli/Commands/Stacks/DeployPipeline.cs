@@ -45,6 +45,12 @@ internal sealed record DeployOptions
 
     /// <inheritdoc cref="StackSpec.DataFrom"/>
     public string? DataFrom { get; init; }
+
+    /// <inheritdoc cref="StackSpec.Variables"/>
+    public IReadOnlyList<string>? Variables { get; init; }
+
+    /// <summary>The <see cref="ChangePlan.Stamp"/> of a plan that the user has confirmed before this deploy.</summary>
+    public string? Stamp { get; init; }
 }
 
 /// <summary>The side of a deploy that faces its user: a terminal or a browser.</summary>
@@ -112,14 +118,14 @@ internal static class DeployPipeline
         await front.ShowAsync(uploaded.Notices);
 
         // Submit the whole stack in one request.
-        var spec = WithAnswers(uploaded.Spec with { Removed = removed }, project.File, options, questions);
+        var spec = WithAnswers(uploaded.Spec with { Removed = removed, Variables = options.Variables }, project.File, options, questions);
         var request = new DeployRequest(call, project, spec, options.SendsCredentials)
         {
             Questions = questions.Open,
             Query =
             [
                 .. pinned.Unresolved.Select(name => ("unresolved", (string?)name)), .. selection.ListQuery(),
-                .. questions.Accepted.Select(key => ("accept", (string?)key)),
+                .. questions.Accepted.Select(key => ("accept", (string?)key)), ("stamp", options.Stamp ?? questions.Stamp),
             ],
             Builds = [.. selection.Chosen.Where(service => service.Build is not null).Select(service => service.Name)],
         };
@@ -169,7 +175,9 @@ internal static class DeployPipeline
 
         public async Task<bool> SubmitAsync(DeployRequest request, CancellationToken stop)
         {
-            foreach (var loss in (await request.DryRunAsync([("ask", "1")], stop)).Plan?.Losses ?? [])
+            var plan = (await request.DryRunAsync([("ask", "1")], stop)).Plan;
+            questions.Stamp ??= plan?.Stamp;
+            foreach (var loss in plan?.Losses ?? [])
                 await questions.AnswerAsync(Question.For(loss), stop);
             return true;
         }

@@ -17,6 +17,9 @@ internal sealed class DeployQuestions(IQuestioner user, IReadOnlyDictionary<stri
     /// <summary>Questions are only listed, and each gets the answer with which the dry run can go on.</summary>
     internal bool IsCollecting { get; set; }
 
+    /// <summary>The <see cref="ChangePlan.Stamp"/> of the stack about which the person was asked first.</summary>
+    internal string? Stamp { get; set; }
+
     internal bool HasPerson => user.Asks;
 
     internal IReadOnlyList<Question> Open => open;

@@ -29,6 +29,9 @@ internal sealed class DeployRequest(Invocation call, Project project, StackSpec 
     /// <summary>The path of the deploy, to which a front end adds its parameters.</summary>
     internal string Path => EngineClient.Query(StackFiles.PathOf(project.Stack), [.. Query, ("steps", "1"), ("plan", "1")]);
 
+    internal string[] ListBuildWarnings() =>
+        Builds.Count == 0 ? [] : [$"A dry run builds nothing: a deploy may also change the image of {string.Join(", ", Builds)}"];
+
     /// <summary>Returns the user's registry credentials for the stack's images. Returns null if the user has none.</summary>
     internal static async Task<RegistryHeader?> FindCredentialsAsync(
         Invocation call, StackSpec spec, bool areStored, CancellationToken stop)

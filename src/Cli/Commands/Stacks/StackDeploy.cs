@@ -22,6 +22,8 @@ internal static class StackDeploy
         var quiet = Flags.Quiet("Suppress progress output");
         var resolve = Flags.Text(
             "--resolve-image", "Query the registry to resolve image digest and supported platforms (\"always\", \"changed\", \"never\")");
+        var stamp = Flags.Text("--stamp", "For the first run of a watch: refuse the deploy if the stack has changed since its preview");
+        stamp.Hidden = true;
         var auth = Flags.Switch("--with-registry-auth", "Send registry authentication details to the nodes");
         var name = new Argument<string?>("STACK")
         {
@@ -31,7 +33,7 @@ internal static class StackDeploy
             shell,
             [
                 consent.Accept, files.Files, data, detach, dryRun, files.EnvFiles, exitCode, expire, consent.Force, only, files.Profiles,
-                prune, pull, quiet, resolve, auth, name,
+                prune, pull, quiet, resolve, stamp, auth, name,
             ],
             async (call, stop) =>
         {
@@ -44,11 +46,11 @@ internal static class StackDeploy
             if (tags is { Pulls: true, AsksRegistries: false })
                 throw new CommandException("conflicting options: --pull cannot be used with --resolve-image never");
             var lifetime = PreviewDeploy.ReadLifetime(call, expire, call.Get(name));
-            var project = await ReadAsync(call, files, call.Get(name), lifetime, call.Get(dryRun), stop);
+            var project = await ReadAsync(call, files.Read(call), call.Get(name), lifetime, call.Get(dryRun), stop);
             var options = new DeployOptions
             {
                 Tags = tags, SendsCredentials = call.Get(auth), Prune = call.Get(prune), IsDryRun = call.Get(dryRun),
-                Detach = call.Get(detach), Only = call.Get(only) ?? [], DataFrom = ReadSource(call.Get(data)),
+                Detach = call.Get(detach), Only = call.Get(only) ?? [], DataFrom = ReadSource(call.Get(data)), Stamp = call.Get(stamp),
             };
             await PreviewDeploy.WriteChangesAsync(call, project.File, call.Get(quiet));
             var terminal = new TerminalDeploy(call, options)
@@ -60,10 +62,10 @@ internal static class StackDeploy
     }
 
     /// <summary>The first stage for a folder, and for the commit that a watch has fetched into one.</summary>
-    private static async Task<Project> ReadAsync(
-        Invocation call, StackFileFlags files, string? name, TimeSpan? lifetime, bool isDryRun, CancellationToken stop)
+    internal static async Task<Project> ReadAsync(
+        Invocation call, StackFileFinder files, string? name, TimeSpan? lifetime, bool isDryRun, CancellationToken stop)
     {
-        var (file, folder) = await StackFiles.ReadAsync(call, files.Read(call), name, lifetime, repeatsWarnings: isDryRun, stop);
+        var (file, folder) = await StackFiles.ReadAsync(call, files, name, lifetime, repeatsWarnings: isDryRun, stop);
         var stack = Name(name ?? file.Name);
         return new(file with { Commit = StackCommit.Find(call.Shell, folder) }, stack, new(call.Shell, folder));
     }

@@ -18,6 +18,9 @@ internal sealed class StackFileFinder(Shell shell, string[] given)
 
     internal IReadOnlyList<string> Profiles { get; init; } = [];
 
+    /// <inheritdoc cref="StoredVariables.OfForm"/>
+    internal IReadOnlyList<string> FormVariables { get; init; } = [];
+
     /// <summary>The override file that was added although nobody named it. Null for a watch, which has only committed files.</summary>
     internal string? FoundOverride { get; private set; }
 

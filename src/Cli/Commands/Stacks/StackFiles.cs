@@ -35,7 +35,7 @@ internal static class StackFiles
             return (await ReadAsync(call.Shell, inputs), inputs.Folder);
         if (final != name)
             deployed = await FetchAsync(call, final, inputs, stop);
-        var variables = new StoredVariables(call.Client, final, stop);
+        var variables = new StoredVariables(call.Client, final, stop) { OfForm = files.FormVariables };
         if (lifetime is not null && variables.Stored.ExpireAfter is null)
             PreviewDeploy.RequireNew(deployed!);
         lifetime ??= PreviewDeploy.KeepLifetime(variables, deployed!);

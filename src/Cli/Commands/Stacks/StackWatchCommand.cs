@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Orchestrator.Cli.Commands.Dashboards;
 using Orchestrator.Cli.Commands.Images;
 using Orchestrator.Shared.Model;
 
@@ -22,6 +23,7 @@ internal static class StackWatchCommand
 
             return await BuildWatchCommands.StoreAsync(call, wanted, stop);
         });
+        watch.Subcommands.Add(WatchPlanCommand.Create(shell));
         return BuildWatchCommands.AddSubcommands(watch, shell, known => known.Deploys, ["Name", "Source", "State", "At"]);
     }
 }

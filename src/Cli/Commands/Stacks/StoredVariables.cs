@@ -19,8 +19,15 @@ internal sealed class StoredVariables(EngineClient client, string stack, Cancell
     private readonly HashSet<string> asked = new(StringComparer.Ordinal);
     private readonly SortedSet<string> fromDotEnv = new(StringComparer.Ordinal);
 
+    /// <summary>The variables of a form, as <c>NAME=VALUE</c>. They count as stored, because their deploy will store them.</summary>
+    internal IReadOnlyList<string> OfForm { get; init; } = [];
+
     /// <summary>The client's short calls block, so the task has completed.</summary>
-    internal StackEnv Stored => field ??= client.GetAsync<StackEnv>(StackEnvCommands.PathOf(stack), stop).GetAwaiter().GetResult();
+    internal StackEnv Stored =>
+        field ??= WithForm(client.GetAsync<StackEnv>(StackEnvCommands.PathOf(stack), stop).GetAwaiter().GetResult());
+
+    /// <summary>The stored variables that the files have read.</summary>
+    internal IEnumerable<string> Used => Values.Keys.Where(asked.Contains);
 
     private Dictionary<string, string> Values => field ??= EnvironmentList.ByName(Stored.Env);
 
@@ -49,6 +56,21 @@ internal sealed class StoredVariables(EngineClient client, string stack, Cancell
             : inputs.Deployed,
         Stored = Find, StoredNames = () => Values.Keys, UsedFromDotEnv = name => fromDotEnv.Add(name),
     };
+
+    /// <exception cref="CommandException">A manager could not store the variables with their deploy.</exception>
+    private StackEnv WithForm(StackEnv stored)
+    {
+        if (OfForm.Count == 0)
+            return stored;
+        if (stored.Inputs is not { HasAnswers: true } inputs)
+            throw new CommandException($"a manager runs an earlier release, so first run: orch stack env set {stack} NAME=VALUE");
+        var names = EnvironmentList.ByName(OfForm).Keys;
+        return stored with
+        {
+            Env = [.. stored.Env, .. OfForm], Authors = stored.Authors?.ExceptBy(names, author => author.Key).ToDictionary(),
+            Inputs = inputs with { Pending = [.. inputs.Pending.Union(names)] },
+        };
+    }
 
     private string? Find(string name)
     {

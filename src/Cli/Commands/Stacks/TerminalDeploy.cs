@@ -47,8 +47,7 @@ internal sealed class TerminalDeploy(Invocation call, DeployOptions options) : I
     {
         var dryRun = await request.DryRunAsync(Prompt.Query, stop);
         await call.WarnAsync([.. request.Questions.Select(question => $"The deploy will ask: {question.Text}"), .. dryRun.Warnings]);
-        if (request.Builds.Count > 0)
-            await call.WarnAsync([$"A dry run builds nothing: a deploy may also change the image of {string.Join(", ", request.Builds)}"]);
+        await call.WarnAsync(request.ListBuildWarnings());
         await ShowAsync(new() { Lines = [.. PlanText.Describe(dryRun.Changes, dryRun.Plan, PlanText.DryRunHeading)] });
         return ExitsOnChange && WouldChange(dryRun) ? WouldChangeCode : 0;
     }

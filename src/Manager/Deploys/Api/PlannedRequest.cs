@@ -37,7 +37,8 @@ internal sealed class PlannedRequest
 
     internal PlannedRequest(ClusterAccess access, ApiRequest request, Command unsigned)
     {
-        (this.access, this.request, command, Before) = (access, request, ClusterAccess.Sign(unsigned, request), access.State);
+        (this.access, this.request, Before) = (access, request, access.State);
+        command = ShownPlan.Expect(Before, request, ClusterAccess.Sign(unsigned, request));
         consent = new(request.Flag("force") || IsForcedUpdate(), request.Flag("ask"), request.Queries("accept"));
         refusal = Preflight.Check(Before, command);
         var dryRun = refusal is null ? CommandApplier.DryRun(Before, command) : null;
@@ -108,6 +109,7 @@ internal sealed class PlannedRequest
         if (DryRun is null)
             return; // the proposal gets the refusal, because only Apply knows that this manager's state was not stale
         await DryRunAsync();
+        Require(RefusalKind.Conflict, ShownPlan.Check(Plan, request));
         Require(RefusalKind.Conflict, decision.ListQuestions());
     }
 
@@ -180,6 +182,7 @@ internal sealed class PlannedRequest
         }
 
         Plan = mounts.AddTo(Plan, Mounts?.Sources ?? []);
+        Plan = consent.Asks ? ShownPlan.AddTo(Plan, Before, command) : Plan;
 
         // In "service update", --force asks for a restart. It says nothing about the data that another command's change would leave.
         var resumesLoss = command is UpdateService { Rollback: false } && Plan.Losses.Any(loss => loss.Type == ProblemTypes.DataLeftBehind);

@@ -48,15 +48,17 @@ internal sealed class ConsentPlan(ClusterState state, Command command, ChangePla
             .Select(Question.For).Where(question => question.ScriptAnswer is null).ToList();
         if (ofProtection.Count + unasked.Count == 0)
             return [];
-        var flags = ofProtection.Count > 0
-            ? "nothing was changed. To make this change anyway, run orch with --force"
-            : Question.DescribeFlags(unasked);
-        return [.. ofProtection, .. unasked.Select(question => new Problem("", question.Text)), new("", flags)];
+        var flags = ofProtection.Count > 0 ? Question.AdviseForce() : new("", Question.DescribeFlags(unasked));
+        return [.. ofProtection, .. unasked.Select(question => new Problem("", question.Text)), flags];
     }
 
     /// <summary>The losses about which the person has to be asked.</summary>
     internal List<Problem> ListQuestions() =>
-        [.. plan.Losses.Where(loss => consent.Asks && !consent.Covers(loss)).Select(loss => Question.For(loss).ToProblem())];
+    [
+        .. from loss in plan.Losses
+           where consent.Asks && !consent.Covers(loss)
+           select Question.For(loss).ToProblem() with { Stamp = plan.Stamp },
+    ];
 
     /// <summary>Every client prints warnings, so the plan's losses, orphans and notices are among them.</summary>
     internal IEnumerable<string> ListWarnings() =>

@@ -8,6 +8,7 @@ using Orchestrator.Shared.Changes;
 using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Changes;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Manager.Deploys.Changes;
 
@@ -28,7 +29,8 @@ internal sealed class DifferencePlan(ClusterState before, Applied applied, Comma
         var others = (applied.Outcome.Stack?.Changes ?? [])
             .Where(change => change is { Kind: not StackItem.ServiceKind, Action: not StackAction.Unchanged });
         var losses = new LossPlan(before, After, command);
-        List<PlannedChange> changes = [.. ListStack(), .. others.Select(Describe), .. WithEnded([.. services, .. ListRestarted(services)])];
+        List<PlannedChange> changes =
+            [.. ListStack(), .. ListVariables(), .. others.Select(Describe), .. WithEnded([.. services, .. ListRestarted(services)])];
 
         // If nothing changes, the settings of a dropped file have moved to another file.
         var dropped = changes.Exists(change => change.Action != StackAction.Unchanged) ? InputRecordPlan.ListDropped(before, command) : [];
@@ -120,6 +122,17 @@ internal sealed class DifferencePlan(ClusterState before, Applied applied, Comma
 
         static Dictionary<string, string> Settings(DeployFailureAction action, bool? isProtected) =>
             new(StringComparer.Ordinal) { ["on_failure"] = action.ToWireName(), ["protected"] = isProtected == true ? "true" : "false" };
+    }
+
+    private IEnumerable<PlannedChange> ListVariables()
+    {
+        if (command is not DeployStack { Spec.Variables: { } variables } deploy)
+            return [];
+        var stored = EnvironmentList.ByName(before.StackEnvs.GetValueOrDefault(deploy.Name)?.Env ?? []);
+        return from variable in EnvironmentList.ByName(variables)
+               where stored.GetValueOrDefault(variable.Key) != variable.Value
+               let action = stored.ContainsKey(variable.Key) ? StackAction.Updated : StackAction.Created
+               select new PlannedChange("variable", variable.Key, action);
     }
 
     /// <summary>The services that restart with a dependency, and have no change of their own.</summary>

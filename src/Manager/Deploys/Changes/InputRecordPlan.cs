@@ -47,7 +47,7 @@ internal static partial class InputRecordPlan
         if (((command as DeployStack)?.Name ?? (command as RestoreStack)?.Name) is not { } stack)
             return null;
         var (record, stated, files) = (Read(before, stack), (command as DeployStack)?.Spec.Inputs, ListFiles(before, stack));
-        var stored = ListDigests(before, stack);
+        var stored = ListDigests(after, stack);
         var spec = stated is null ? new() : ((DeployStack)command).Spec;
 
         // A rollback carries a variable's text into other services, so a client cannot pass off another text as a stored value.

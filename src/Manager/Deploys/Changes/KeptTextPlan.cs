@@ -27,11 +27,12 @@ internal static class KeptTextPlan
     internal static StackInputs AddTo(StackInputs inputs, ClusterState state, string stack)
     {
         inputs = inputs with { KeepsText = true };
-        if (state.StackHistories.GetValueOrDefault(stack)?.Text is not { } text)
+        if (state.StackHistories.GetValueOrDefault(stack) is not { Text: { } newest } history)
             return inputs;
         var last = state.Deploys.GetValueOrDefault(stack);
         var present = Digest(state, stack, last?.OnFailure, last?.IsProtected);
-        return inputs with { Text = text.Content, IsTextCurrent = text.StackDigest == present };
+        var current = (history.FormerTexts ?? []).Prepend(newest).FirstOrDefault(text => text.StackDigest == present);
+        return inputs with { Text = (current ?? newest).Content, IsTextCurrent = current is not null };
     }
 
     private static string Digest(ClusterState state, string stack, DeployFailureAction? onFailure, bool? isProtected)

@@ -19,6 +19,7 @@ internal static class DeployRequestSteps
     internal static StackReply? Begin(Draft draft, DeployStack command)
     {
         LifetimeSteps.Renew(draft, command.Name, command.Spec.ExpireAfter);
+        StackEnvSteps.Set(draft, command, command.Name, command.Spec.Variables);
         if (draft.Refused is not null)
             return null;
         if (command.IsDryRun || !draft.Has(ApplyChanges.Deploys))
@@ -32,7 +33,10 @@ internal static class DeployRequestSteps
         {
             OnFailure = OnFailure(last, command), Monitor = command.Monitor, IsProtected = command.Spec.IsProtected,
             StatesPause = draft.Has(ClusterCapabilities.Questions) && command.Spec.OnFailure == DeployFailureAction.Pause ? true : null,
-            Pending = command with { Verdict = null, RequestId = null, Effects = null },
+            Pending = command with
+            {
+                Verdict = null, RequestId = null, Effects = null, Expected = null, Spec = command.Spec with { Variables = null },
+            },
         };
         var history = StackHistorySteps.Judge(draft, before, command.Name);
         deploy = WithWayBack(draft, before, history, deploy);

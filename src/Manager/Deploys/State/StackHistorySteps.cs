@@ -6,6 +6,7 @@ using Orchestrator.Manager.State.History;
 using Orchestrator.Manager.State.Replay;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Manager.Deploys.State;
 
@@ -44,8 +45,10 @@ internal static class StackHistorySteps
         var stack = (command as DeployStack)?.Name ?? (command as RestoreStack)?.Name ?? (command as RepeatDeploy)?.Stack;
         if (stack is null || command.Effects is not { } effects || effects is { Inputs: null, Text: null })
             return;
-        var history = StackHistory.Read(draft.State, stack);
-        history = history with { Inputs = effects.Inputs ?? history.Inputs, Text = effects.Text ?? history.Text };
+        var stored = StackHistory.Read(draft.State, stack);
+        var history = stored with { Inputs = effects.Inputs ?? stored.Inputs, Text = effects.Text ?? stored.Text };
+        if (draft.Has(ClusterCapabilities.ConfirmedChanges))
+            history = history.WithFormerText(stored.Text);
         if (history.Revisions.Count > 0 || draft.State.StackHistories.ContainsKey(stack))
             draft.Put(StoredKinds.StackHistories, history);
     }

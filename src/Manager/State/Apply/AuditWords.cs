@@ -45,6 +45,8 @@ internal static class AuditWords
             (UpdateSwarm, { Before: Swarm old, After: Swarm now }) => (null, ListSettings(old.Spec, now.Spec)),
             (ResumeSwarm, { After: Swarm }) => ("resume", null),
             (ChangeStackEnv env, _) => (null, ListNames(env.Change)),
+            (DeployStack { Spec.Variables: { } set }, { After: ClientAction }) => (null, ListNames(new() { Set = set })),
+            (PutWatch { Variables: { } set }, { After: ClientAction }) => (null, ListNames(new() { Set = set })),
             _ => default((string?, string?)),
         };
         return action with

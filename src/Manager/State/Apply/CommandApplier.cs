@@ -81,7 +81,7 @@ internal static class CommandApplier
     private static Applied RunAtomic(ClusterState state, ulong index, Command command, ApplyStep step)
     {
         var draft = new Draft(state, index, command);
-        var stack = step(draft, command);
+        var stack = StackStamp.RefuseOutdated(draft, state, command) ? null : step(draft, command);
         DeployLock.RefuseUpdates(draft, state, command);
         if (draft.Refused is null)
             MigrationSteps.Record(draft, state, command);
@@ -159,6 +159,7 @@ internal static class CommandApplier
             case EndRun end: ScheduleSteps.End(draft, end); break;
             case PermitOneOff permit: OneOffSteps.Permit(draft, permit); break;
             case ChangeStackEnv change: StackEnvSteps.Change(draft, change); break;
+            case PutWatch put: WatchSteps.Put(draft, put); break;
             case SetMaintenance set: RouteSteps.SetMaintenance(draft, set); break;
             case CreateNetwork create: NetworkSteps.Create(draft, create.Id, create.Spec); break;
             case RemoveNetwork remove: NetworkSteps.Remove(draft, remove); break;

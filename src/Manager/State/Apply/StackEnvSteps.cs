@@ -9,6 +9,15 @@ namespace Orchestrator.Manager.State.Apply;
 /// <summary>Applies the changes of a stack's variables. No refusal and no audit record has a value.</summary>
 internal static class StackEnvSteps
 {
+    internal const string SetAction = "env-set";
+
+    /// <summary>Stores the variables that come with another command.</summary>
+    internal static void Set(Draft draft, Command command, string stack, IReadOnlyList<string>? variables)
+    {
+        if (variables is [_, ..])
+            Change(draft, new(stack, new() { Set = variables }) { At = command.At, UserId = command.UserId });
+    }
+
     internal static void Change(Draft draft, ChangeStackEnv command)
     {
         var (stack, variables) = (command.Stack, new SortedDictionary<string, string>(StringComparer.Ordinal));
@@ -36,7 +45,7 @@ internal static class StackEnvSteps
             draft.Remove(StoredKinds.StackEnvs, stack);
         else
             draft.Put(StoredKinds.StackEnvs, next);
-        draft.RecordChange(new ClientAction("stack", command.Change.Set.Count > 0 ? "env-set" : "env-remove", stack, stack));
+        draft.RecordChange(new ClientAction("stack", command.Change.Set.Count > 0 ? SetAction : "env-remove", stack, stack));
     }
 
     private static bool? FindUnused(Draft draft, string stack)

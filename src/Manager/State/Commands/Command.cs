@@ -48,6 +48,7 @@ namespace Orchestrator.Manager.State.Commands;
 [JsonDerivedType(typeof(AdvanceRemoval), "stack-removal-advance")]
 [JsonDerivedType(typeof(RestoreStack), "stack-restore")]
 [JsonDerivedType(typeof(ChangeStackEnv), "stack-env-change")]
+[JsonDerivedType(typeof(PutWatch), "watch-put")]
 [JsonDerivedType(typeof(SetMaintenance), "stack-maintenance-set")]
 [JsonDerivedType(typeof(PermitOneOff), "one-off-permit")]
 [JsonDerivedType(typeof(RestoreService), "service-restore")]
@@ -154,6 +155,9 @@ public abstract record Command
 
     /// <summary>The result of the leader's check of rights. The commands of users who are not admins need one.</summary>
     public RightsVerdict? Verdict { get; init; }
+
+    /// <summary>The stack as its user has seen it. The command is refused if the stack has changed since.</summary>
+    public StackStamp? Expected { get; init; }
 
     /// <summary>The parts of a change's plan that the cluster records; null if there are none.</summary>
     public ChangeEffects? Effects { get; init; }

@@ -45,6 +45,8 @@ internal sealed record StackHistory(string Name, IReadOnlyList<StackRevision> Re
     /// <summary>Beyond this size of the changed specs the oldest versions are dropped, down to two.</summary>
     internal const int MaxBytes = 16 << 20;
 
+    private const int MaxFormerTexts = 5;
+
     public IReadOnlyList<StackRevision> Revisions { get; init => field = value ?? []; } = Revisions ?? [];
 
     /// <summary>The items before the oldest revision.</summary>
@@ -61,6 +63,9 @@ internal sealed record StackHistory(string Name, IReadOnlyList<StackRevision> Re
 
     /// <summary>The file that was pasted last, also if the stack has changed since.</summary>
     public KeptText? Text { get; init; }
+
+    /// <summary>The files before it, newest first. A rollback makes one of them current again.</summary>
+    public IReadOnlyList<KeptText>? FormerTexts { get; init; }
 
     internal int NewestNumber => Revisions.Count == 0 ? 0 : Revisions[^1].Stamp.Number;
 
@@ -95,6 +100,14 @@ internal sealed record StackHistory(string Name, IReadOnlyList<StackRevision> Re
                          from revision in own.Revisions.Append(own.Newest with { Spec = own.Base ?? service.Spec })
                          select new StackItem(StackItem.ServiceKind, service.Spec.Name, service.Id.Value) { Service = revision };
         return [.. history.Base, .. history.KeptItems(), .. ReadItems(state, stack), .. ofServices];
+    }
+
+    internal StackHistory WithFormerText(KeptText? text)
+    {
+        if (text is null || text.StackDigest == Text?.StackDigest)
+            return this;
+        var others = (FormerTexts ?? []).Where(former => former.StackDigest != text.StackDigest);
+        return this with { FormerTexts = [.. others.Prepend(text).Take(MaxFormerTexts)] };
     }
 
     internal bool Has(int number) => Revisions.Any(r => r.Stamp.Number == number);

@@ -1,5 +1,6 @@
 using Orchestrator.Manager.Access.State;
 using Orchestrator.Manager.Backups.State;
+using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.Oidc.State;
 using Orchestrator.Manager.Previews.State;
 using Orchestrator.Manager.Routes.State;
@@ -43,6 +44,11 @@ internal static class Preflight
                 .. FixedAddressAdmission.Check(state, update, update.Id, update.Spec),
             ],
             ChangeStackEnv env => [.. env.Change.Check(env.Stack)],
+            PutWatch put =>
+            [
+                .. ClusterCapabilities.ConfirmedChanges.Check(state.Nodes.Values, ""), .. PayloadValidation.Check(put.Spec),
+                .. Variables(state, put.Name, put.Variables),
+            ],
             CreateSecret create => PayloadValidation.Check(create.Spec),
             CreateConfig create => PayloadValidation.Check(create.Spec),
             CreateNetwork create => Network(state, create.Spec),
@@ -129,9 +135,13 @@ internal static class Preflight
             : [],
     ];
 
+    private static List<Problem> Variables(ClusterState state, string stack, IReadOnlyList<string>? set) => set is [_, ..]
+        ? [.. ClusterCapabilities.ConfirmedChanges.Check(state.Nodes.Values, "Variables"), .. new StackEnvChange { Set = set }.Check(stack)]
+        : [];
+
     private static List<Problem> Stack(ClusterState state, DeployStack deploy)
     {
-        var problems = new List<Problem>();
+        var problems = Variables(state, deploy.Name, deploy.Spec.Variables);
         if (deploy.Spec.Commit is { } commit && !GitCommit.IsValidId(commit.Id))
             problems.Add(new("Commit.Id", $"expected {GitCommit.Syntax}"));
         if (deploy.Spec.ExpireAfter < PreviewRules.MinExpireAfter || deploy.Spec.ExpireAfter > PreviewRules.MaxExpireAfter)

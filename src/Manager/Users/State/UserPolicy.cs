@@ -135,6 +135,7 @@ internal static class UserPolicy
         { After: StoredPayload payload } => Check(scope, payload),
         { After: ServiceTask task } when scope.OwnsService(task.ServiceId) => [],
         { After: VolumeAction or OwnedVolume { IsBeingFilled: true } } when isOfStack => [], // BackupRights checks a deploy's fills
+        { After: ClientAction { Action: StackEnvSteps.SetAction } } when isOfStack => [], // a deploy's variables are those of its stack
         { After: StoredClusterVolume volume } => [new("", $"cluster volume {volume.Name} needs an admin, who creates it and grants it")],
         _ => [new("", $"user {scope.User.Name} may change only services, networks, secrets and configs of its stacks")],
     };

@@ -30,7 +30,7 @@ internal static class VariablePolicy
             }
         }
 
-        return problems;
+        return problems.Count == 0 ? [] : [.. problems, Question.AdviseForce()];
     }
 
     /// <summary>A user who was removed has no grants. No constraints apply, because the other client chooses the nodes.</summary>
@@ -54,5 +54,5 @@ internal static class VariablePolicy
 
     private static string Describe(string stack, string variable, string author, string refusal) =>
         $"it depends on the variable {variable}, which user {author} has set, and that user may not make this change ({refusal}). "
-        + $"Set the value yourself with \"orch stack env set {ShellQuoting.Quote(stack)} {variable}=VALUE\", or deploy with --force";
+        + $"Set the value yourself with \"orch stack env set {ShellQuoting.Quote(stack)} {variable}=VALUE\"";
 }

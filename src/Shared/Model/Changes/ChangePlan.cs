@@ -11,6 +11,12 @@ public sealed record ChangePlan
     /// </summary>
     public const string LossMember = "Loss";
 
+    /// <summary>The <see cref="Problem.Member"/> of the last line of a refusal that the parameter <c>force</c> overrides.</summary>
+    public const string ForceMember = "Force";
+
+    /// <summary>The <see cref="Problem.Member"/> of the refusal of a change whose <see cref="Stamp"/> or digest is outdated.</summary>
+    public const string OutdatedMember = "Outdated";
+
     /// <summary>The objects that are added, changed, restarted or removed.</summary>
     public IReadOnlyList<PlannedChange> Changes { get; init => field = value ?? []; } = [];
 
@@ -26,10 +32,20 @@ public sealed record ChangePlan
     /// <summary>Sentences about what the new sources of a deploy's mounts become.</summary>
     public IReadOnlyList<string> Mounts { get; init => field = value ?? []; } = [];
 
+    /// <summary>
+    /// Only for a person's deploy or rollback of a stack: identifies the stack as the plan has found it. A request with this parameter
+    /// <c>stamp</c> is refused if the stack has changed since.
+    /// </summary>
+    public string? Stamp { get; init; }
+
+    /// <summary>Comes with <see cref="Stamp"/>. A request with this parameter <c>digest</c> is refused if its plan is another.</summary>
+    public string? Digest { get; init; }
 }
 
 /// <summary>An object that a change or a version affects.</summary>
-/// <param name="Kind"><c>stack</c>, <c>service</c>, <c>network</c>, <c>volume</c>, <c>secret</c> or <c>config</c>.</param>
+/// <param name="Kind">
+/// <c>stack</c>, <c>service</c>, <c>network</c>, <c>volume</c>, <c>secret</c>, <c>config</c> or <c>variable</c>.
+/// </param>
 public sealed record PlannedChange(string Kind, string Name, StackAction Action)
 {
     /// <summary>The settings that differ, for an object that is updated; the image, for a service that is created.</summary>

@@ -42,6 +42,10 @@ public sealed record Question(string Code, string Key, string Text)
         "nothing was changed. To make this change anyway, run orch with "
         + string.Join(' ', open.Select(question => $"--accept {question.Code}").Distinct(StringComparer.Ordinal));
 
+    /// <summary>The last line of a refusal that only <c>--force</c> overrides.</summary>
+    public static Problem AdviseForce() =>
+        new("", "nothing was changed. To make this change anyway, run orch with --force") { Member = ChangePlan.ForceMember };
+
     /// <summary>The question as a part of a refusal, after which a client asks it and sends its request again.</summary>
     public Problem ToProblem() => new("", Text) { Member = ChangePlan.LossMember, Item = Key };
 }

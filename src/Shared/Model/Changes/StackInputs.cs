@@ -51,7 +51,7 @@ public sealed record StackInputs
 
     /// <summary>
     /// Never in the record. In a request: the pasted file, only for a manager that has sent <see cref="KeepsText"/>. In a response: the
-    /// file that was pasted last.
+    /// pasted file that describes the stack as it is, or else the one that was pasted last.
     /// </summary>
     public string? Text { get; init; }
 

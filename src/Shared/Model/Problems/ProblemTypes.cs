@@ -317,7 +317,8 @@ public static partial class ProblemTypes
     public static ProblemType WatchFailed { get; } = Add(new(
         Warning, "the newest commit of watch {name} has not arrived", "its run has {state}")
     {
-        Advice = "fix the cause, and push a commit or run the watch again. If its log names an --accept, deploy that commit once yourself",
+        Advice = "fix the cause, and push a commit or run the watch again. To confirm a refused commit, edit the watch in the dashboard, "
+            + "or deploy that commit once yourself",
         Command = "orch {command} watch logs {name}", Aspect = "watch", Needs = Resources.Deploy,
     });
 

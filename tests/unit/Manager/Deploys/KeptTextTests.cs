@@ -44,9 +44,20 @@ public sealed class KeptTextTests
     }
 
     [Fact]
-    public async Task The_text_is_not_current_after_a_rollback()
+    public async Task A_rollback_brings_back_the_text_of_its_version()
     {
         await PasteAsync(First);
+        await PasteAsync(Second);
+
+        await scene.RollBackAsync();
+
+        Assert.Equal((First, true), await ReadAsync());
+    }
+
+    [Fact]
+    public async Task The_text_is_not_current_after_a_rollback_to_a_version_without_one()
+    {
+        await scene.DeployAsync(First, "compose.yml");
         await PasteAsync(Second);
 
         await scene.RollBackAsync();
