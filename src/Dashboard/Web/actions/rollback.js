@@ -1,6 +1,6 @@
 // Rollbacks. Each shows the manager's plan first, and is refused if that is out of date when the user confirms.
 import { get, post } from '../lib/api.js';
-import { consenting } from '../lib/consent.js';
+import { consenting, needsForce } from '../lib/consent.js';
 import { quote } from '../lib/shell.js';
 import { wasRolledBack } from '../lib/versions.js';
 import { h } from '../lib/view.js';
@@ -10,9 +10,11 @@ import { refused } from '../parts/message.js';
 
 const outdated = name => new Error(`${name} has changed since this preview was created. Close the dialog and try again.`);
 
-/** Calls show(plan). */
-const withPlan = (path, number, show) =>
-    post(`${path}/rollback/preview`, undefined, { query: { to: number, ask: 1 } }).then(show, refused);
+/** Calls show(plan). A protected stack gives its plan only with "force", which the dialog sends after a question of its own. */
+function withPlan(path, number, show) {
+    const preview = force => post(`${path}/rollback/preview`, undefined, { query: { to: number, ask: 1, force } });
+    return preview().catch(failure => needsForce(failure) ? preview(1) : Promise.reject(failure)).then(show, refused);
+}
 
 const summary = (plan, same) => plan.Changes?.length > 0 ? 'The rollback makes these changes:' : same;
 

@@ -1,4 +1,4 @@
-// Reads and extends the texts of a deploy: a stack file, and the log of a watched branch.
+// Reads and extends the texts of a deploy: a stack file, and the address of a watched branch.
 
 const scalar = text => /^[a-z][\w.-]*$/i.test(text) && !/^(null|true|false)$/i.test(text) ? text : JSON.stringify(text);
 
@@ -9,11 +9,12 @@ const scalar = text => /^[a-z][\w.-]*$/i.test(text) && !/^(null|true|false)$/i.t
 export const withRoute = (text, service, host) =>
     `${text.trimEnd()}\n---\nservices:\n  ${scalar(service)}:\n    x-orch:\n      routes: [${scalar(host)}]\n`;
 
-/** The messages of src/Cli/Compose about a variable without a value. */
-const unsetVariable = /The "(\w+)" variable is not set|required variable (\w+) is missing|the variable (\w+) is not set/g;
-
-export const unsetInLog = log => [...new Set([...log.matchAll(unsetVariable)].map(found => found.slice(1).find(Boolean)))];
-
 /** URL#BRANCH:FOLDER. An address that has its own "#" stays as it is, unless a field says more. */
 export const gitSource = (url, branch, folder) =>
     branch || folder ? `${url.replace(/#.*/s, '')}#${branch}${folder && `:${folder}`}` : url;
+
+/** The reverse of gitSource(). */
+export function gitParts(source) {
+    const [, url, branch = '', folder = ''] = /^([^#]*)(?:#([^:]*)(?::(.*))?)?$/s.exec(source);
+    return { url, branch, folder };
+}

@@ -5,11 +5,13 @@ import { head, tabs } from '../parts/layout.js';
 import { stackFile } from '../parts/stackfile.js';
 import { gitForm } from '../parts/stackgit.js';
 import { waiting } from '../parts/waiting.js';
+import { followWatches } from '../parts/watches.js';
 
 export const title = 'New stack';
 
 export function open(view) {
-    const [file, git] = [stackFile(view, null), gitForm(view)];
+    const [paste, branch, watches] = [stackFile(view, null), gitForm(view, null), followWatches(view, 10_000)];
+    const [file, git] = [() => paste(), () => branch(watches.value ?? [])];
     const source = () => mayAdminister() ? tabs(view, [['file', 'Paste a file', file], ['git', 'From Git', git]]) : file();
     view.show(() => waiting() ?? [
         head({ parents: [['Stacks', '/stacks']], title, about: 'A stack is a set of services defined by one Compose file.' }),

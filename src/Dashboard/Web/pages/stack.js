@@ -26,7 +26,7 @@ import { usageNote } from '../parts/usage.js';
 import { followVariables } from '../parts/variables.js';
 import { followVersions } from '../parts/versions.js';
 import { waiting } from '../parts/waiting.js';
-import { deploysStack, followWatches } from '../parts/watches.js';
+import { deploysStack, failedCommit, firstDeployOf, followWatches } from '../parts/watches.js';
 
 export const title = view => view.params.id;
 
@@ -41,14 +41,16 @@ export function open(view) {
     const outdated = followOutdated(view);
     const hasVolumes = () => status.volumes.value?.some(row => stackOf(row.Volume.Options?.Labels) === name);
     const mounts = followMounts(view, name, () => stacks().has(name) ? view.query.get('show') === 'mounts' : hasVolumes());
-    const [watches, git] = [followWatches(view, () => view.query.get('show') === 'git' ? 2_000 : 30_000), gitStatus(view)];
+    const [watches, git] = [followWatches(view, () => view.query.get('show') === 'git' ? 2_000 : 5_000), gitStatus(view, name)];
     view.show(() => {
         const [services, lifetime] = [stacks().get(name), expiry(previewOf(name))];
         const watch = watches.value?.find(one => one.name === name && deploysStack(one));
+        const isOwn = problem => problem.Stack === name || services?.some(service => service.ID === problem.SubjectID);
         if (!services) {
             const about = watch ? 'This stack has no services yet.' : 'This stack has no services. It may have been removed.';
             return waiting() ?? [
-                head({ parents, title: name, about: dotted(about, lifetime) }),
+                head({ parents, title: name, state: watch && firstDeployOf(watch), about: dotted(about, lifetime) }),
+                problemList(problems().filter(isOwn)),
                 watch && tabs(view, [['git', 'Git', () => git(watch)], ['variables', 'Variables', variables]]), hasVolumes() && mounts(),
             ];
         }
@@ -58,7 +60,8 @@ export function open(view) {
             head({
                 parents, title: name, state: stackState(services.map(stateOf)),
                 about: dotted(
-                    count(services.length, 'service'), `${running} of ${count(wanted, 'task')} running`, addresses(services), lifetime),
+                    count(services.length, 'service'), `${running} of ${count(wanted, 'task')} running`, addresses(services), lifetime,
+                    failedCommit(watch)),
                 actions: !mayDeploy(name) ? [] : [
                     h('a.button', { href: stackPath(name, 'file') }, 'Edit and deploy'), button('Roll back', () => rollBackStack(name)),
                     services.some(service => service.IsStopped) ? button('Start', () => startStack(name), 'main')
@@ -68,7 +71,7 @@ export function open(view) {
             }),
             tabs(view, [
                 ['services', 'Services', () => [
-                    problemList(problems().filter(one => one.Stack === name || services.some(({ ID: id }) => id === one.SubjectID))),
+                    problemList(problems().filter(isOwn)),
                     deploys.current(),
                     serviceTable(`stack ${name}`, services, { stateOf, usage, outdated, stack: name }), usageNote(usage),
                 ]],
@@ -77,7 +80,7 @@ export function open(view) {
                 ['logs', 'Logs', () => log(stackLog(name, services), { range: view.query })],
                 ['versions', 'Deploys', () => versions(mayDeploy(name))],
                 ['variables', 'Variables', variables],
-                ['file', 'File', file],
+                ['file', 'File', () => file(watch)],
                 watch && ['git', 'Git', () => git(watch)],
             ]),
         ];

@@ -12,31 +12,36 @@ import { table } from '../parts/table.js';
 import { replicas } from '../parts/tile.js';
 import { time } from '../parts/time.js';
 import { waiting } from '../parts/waiting.js';
+import { deploysStack, failedCommit, firstDeployOf, followWatches } from '../parts/watches.js';
 
 export const title = 'Stacks';
 
-const updatedAt = ({ services }) => services.map(service => service.UpdatedAt).sort().at(-1);
+const updatedAt = ({ services, watch }) => services.map(service => service.UpdatedAt).sort().at(-1) ?? watch.config.UpdatedAt;
 
 const columns = [
     {
         name: 'Stack', by: row => row.name,
         show: row => [stackLink(row.name), h('small', dotted(count(row.services.length, 'service'), expiry(row.preview)))],
     },
-    { name: 'State', by: row => rankOf(row.state), show: row => tag(row.state) },
+    { name: 'State', by: row => rankOf(row.state), show: row => [tag(row.state), ' ', row.services.length > 0 && failedCommit(row.watch)] },
     { name: 'Tasks', by: row => -replicasOf(row.services)[0], show: row => replicas(row.services) },
     { name: 'Addresses', show: row => addresses(row.services) },
     { name: 'Updated', by: row => -Date.parse(updatedAt(row)), show: row => time(updatedAt(row)) },
 ];
 
 export function open(view) {
-    const previewOf = followPreviews(view);
-    view.show(() => list(previewOf));
+    const [previewOf, watches] = [followPreviews(view), followWatches(view, 5_000)];
+    view.show(() => list(previewOf, new Map((watches.value ?? []).filter(deploysStack).map(watch => [watch.name, watch]))));
 }
 
-function list(previewOf) {
-    const stateOf = serviceStates();
-    const rows = [...stacks()]
-        .map(([name, services]) => ({ name, services, state: stackState(services.map(stateOf)), preview: previewOf(name) }));
+/** A watched stack is listed also before its first deploy has succeeded. */
+function list(previewOf, watches) {
+    const [stateOf, deployed] = [serviceStates(), stacks()];
+    const rows = [...new Set([...deployed.keys(), ...watches.keys()])].map(name => {
+        const [services, watch] = [deployed.get(name) ?? [], watches.get(name)];
+        const state = services.length > 0 ? stackState(services.map(stateOf)) : firstDeployOf(watch);
+        return { name, services, watch, state, preview: previewOf(name) };
+    });
     return waiting() ?? [
         head({
             title, about: `${count(rows.length, 'stack')}. A stack is a set of services defined by one Compose file.`,

@@ -9,6 +9,9 @@ import { done, refused } from './message.js';
 export const field = (label, name, value, more = {}) =>
     h('label', label, h('input', { name, defaultValue: value, autocomplete: 'off', spellcheck: 'false', ...more }));
 
+/** The attributes of an input for the name of a variable. */
+export const variableName = { pattern: '[A-Za-z_][A-Za-z0-9_]*', title: 'Letters, digits and “_”, not beginning with a digit' };
+
 export const stackNameField = (value, oninput) => field('Stack name', 'stack', value, {
     required: true, pattern: '[A-Za-z0-9][A-Za-z0-9_.\\-]*', oninput,
     title: 'Letters, digits, “.”, “_” and “-”, beginning with a letter or digit',
@@ -24,6 +27,8 @@ export const stackNameField = (value, oninput) => field('Stack name', 'stack', v
  *   done     the message after it has worked
  */
 export function ask({ title, text, note, action, same, run, name, fields, done: outcome, isWide }) {
+    if ([...document.querySelectorAll('dialog[open] h2')].some(heading => heading.textContent === title))
+        return; // a double click
     const dialog = document.createElement('dialog');
     dialog.classList.toggle('wide', Boolean(isWide));
     dialog.setAttribute('aria-labelledby', 'question');
@@ -34,6 +39,8 @@ export function ask({ title, text, note, action, same, run, name, fields, done: 
     const resolved = given => typeof given !== 'function' ? given : dialog.firstChild && given(values());
     const submit = async event => {
         event.preventDefault();
+        if (isBusy)
+            return;
         [isBusy, problem] = [true, null];
         show();
         try {
@@ -71,13 +78,21 @@ export function ask({ title, text, note, action, same, run, name, fields, done: 
     dialog.showModal();
 }
 
+/** The commands of the actions under way. A double click must not send one twice. */
+const acting = new Set();
+
 /** Acts at once, for what can be undone: act('host2 takes tasks again', 'orch node update …', () => post(…)). */
 export async function act(message, same, run) {
+    if (acting.has(same))
+        return;
+    acting.add(same);
     try {
         await run();
         done(message, same);
         refreshPolls();
     } catch (failure) {
         refused(failure);
+    } finally {
+        acting.delete(same);
     }
 }

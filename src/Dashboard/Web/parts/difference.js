@@ -1,5 +1,6 @@
 // Differences between two versions.
 import { questionsOf } from '../lib/consent.js';
+import { forForm } from '../lib/flags.js';
 import { maskVariable } from '../lib/masking.js';
 import { describeSetting } from '../lib/versions.js';
 import { h } from '../lib/view.js';
@@ -48,4 +49,4 @@ export const changeList = changes =>
         settingList(change.Action === 'updated' ? (change.Settings ?? []).map(describeSetting) : []),
         change.ReplacesTasks && h('p.note', change.StartsAgain ? 'It has exited and will run again.' : 'Its tasks will be replaced.'))));
 
-export const lossList = plan => questionsOf(plan).map(question => h('p.away', question.text));
+export const lossList = plan => questionsOf(plan).map(question => h('p.away', forForm(question.text)));

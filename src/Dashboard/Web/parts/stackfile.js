@@ -1,22 +1,20 @@
-// The file of a stack: its editor, the preview of its changes, and its deploy.
-import { get, open as send } from '../lib/api.js';
-import { consenting, questionsOf } from '../lib/consent.js';
-import { maskStackFile } from '../lib/masking.js';
+// The file of a stack in its editor, and its deploy.
+import { get, open as send, Refusal } from '../lib/api.js';
+import { draftOf, restoreText, saveText } from '../lib/drafts.js';
+import { hidden, maskStackFile } from '../lib/masking.js';
 import { go } from '../lib/navigation.js';
 import { envPath, stackPath } from '../lib/paths.js';
 import { mayDeploy } from '../lib/session.js';
-import { quote } from '../lib/shell.js';
+import { joinWords } from '../lib/shell.js';
 import { stacks } from '../lib/stacks.js';
 import { withRoute } from '../lib/stacktext.js';
 import { h } from '../lib/view.js';
-import { count } from '../lib/words.js';
-import { command } from './command.js';
+import { deployForm } from './deployform.js';
 import { ask, stackNameField } from './dialog.js';
-import { changeList, lossList } from './difference.js';
 import { editor, goTo, listing } from './editor.js';
 import { button, errorNote } from './layout.js';
-import { done, warned } from './message.js';
-import { newVariables } from './newvariables.js';
+import { askFor, noVariables } from './newvariables.js';
+import { changesOf } from './plan.js';
 
 const editorId = 'stack-file';
 
@@ -32,208 +30,203 @@ const example = `services:
       routes: [web.localhost]
 `;
 
-/** Returns a function that draws the file of a stack, or of a new one if the name is null. */
+/** `original` is the text from which the draft began. */
+const freshDraft = (name, text) =>
+    ({ name, text, original: text, host: '', service: '', prune: false, auth: false, variables: noVariables() });
+
+/** Returns a function that draws the file of a stack, or of a new one if the name is null. It takes the stack's watch, if there is one. */
 export function stackFile(view, name) {
-    const file = {
-        view, name: name ?? '', isNew: !name, text: name ? null : example, isRevealed: !name, prune: false, auth: false,
-        services: ['web'], host: '', variables: newVariables(() => set(file, { preview: null })),
-    };
+    const kept = draftOf(`file ${name ?? ''}`);
+    const file = { view, kept, isNew: !name, draft: kept.whole ?? freshDraft(name ?? '', null), services: [], stored: [], inputs: {} };
+    file.form = deployForm(view, file.draft, sourceOf(file));
     view.signal.addEventListener('abort', () => clearTimeout(file.timer));
-    return () => {
-        // A text that the user has not touched follows the stack, which a rollback or another client may change.
-        const isUntouched = name && (file.text === null || file.text === file.loaded);
-        if (isUntouched && !file.isBusy && file.specs !== specsOf(name))
+    if (file.isNew)
+        adopt(file, example);
+    return watch => {
+        if (!file.isNew && !file.isReading && file.specs !== specsOf(name))
             read(file);
-        if (file.text === null)
-            return errorNote(file.problem?.message) || h('p.empty', 'Loading…');
-        return file.isRevealed && (file.isNew || mayDeploy(name)) ? form(file) : readOnly(file);
+        if (file.loaded === undefined)
+            return errorNote(file.error) || h('p.empty', 'Loading…');
+        return file.isNew || (file.draft.isRevealed && mayDeploy(name)) ? form(file, watch) : readOnly(file);
     };
 }
 
 const specsOf = name => JSON.stringify((stacks().get(name) ?? []).map(service => service.Spec));
 
-function set(file, values) {
-    Object.assign(file, values);
+const pathOf = ({ draft }) => `/own/stacks/${encodeURIComponent(draft.name)}`;
+
+async function read(file) {
+    const { signal } = file.view;
+    Object.assign(file, { isReading: true, specs: specsOf(file.draft.name) });
+    try {
+        const { Inputs: inputs = {} } = await get(envPath(file.draft.name), { signal });
+        const text = await (await send('GET', `${pathOf(file)}/file`, { signal })).text();
+        Object.assign(file, { inputs, error: '' });
+        adopt(file, text);
+    } catch (failure) {
+        file.error = failure.message;
+    }
+    file.isReading = false;
     file.view.refresh();
 }
 
-const read = file => work(file, async () => {
-    const [{ signal }, before] = [file.view, file.text];
-    file.specs = specsOf(file.name);
-    const { Inputs: inputs = {} } = await get(envPath(file.name), { signal });
-    const text = await (await send('GET', `/own/stacks/${encodeURIComponent(file.name)}/file`, { signal })).text();
-    file.inputs = inputs;
-    if (file.text !== before || text === before)
-        return;
-    Object.assign(file, { loaded: text, isRevealed: maskStackFile(text) === text });
-    edit(file, { text });
-});
-
-/** Changes the text or the name, which decide the services and the unset variables that the form offers. */
-function edit(file, values) {
-    set(file, { ...values, preview: null });
-    clearTimeout(file.timer);
-    if (file.isNew || mayDeploy(file.name))
-        file.timer = setTimeout(() => outline(file).catch(failure => set(file, { problem: failure })), outlineDelay);
-}
-
-async function outline(file) {
-    const { name, text, view } = file;
-    const stack = /^[a-z0-9][\w.-]*$/i.test(name) && mayDeploy(name) ? name : null; // the user may still be typing it
-    const found = await (await send('POST', '/own/outline', { body: text, query: { stack }, signal: view.signal })).json();
-    if (name !== file.name || text !== file.text)
-        return;
-    file.variables.askFor(found.Unset);
-    set(file, { services: found.Services, hasUnset: found.Unset.length > 0 });
-}
-
-async function work(file, run) {
-    set(file, { isBusy: true, problem: null });
-    try {
-        await run();
-        set(file, { isBusy: false });
-    } catch (failure) {
-        set(file, { isBusy: false, problem: failure, preview: null });
+/** A text that the user has not touched follows the stack, which a rollback or another client may change. */
+function adopt(file, text) {
+    const { draft, kept: { saved } } = file;
+    file.loaded = text;
+    if (draft.text === null && saved) {
+        const isOutdated = saved.text.original !== maskStackFile(text);
+        Object.assign(draft, saved, { text: restoreText(saved.text, text), original: isOutdated ? saved.text.original : text });
+        draft.isRevealed = maskStackFile(draft.text) === draft.text;
+    } else if (draft.text === draft.original && draft.text !== text) {
+        Object.assign(draft, { text, original: text, isRevealed: maskStackFile(text) === text });
     }
+    readOutlineSoon(file);
 }
 
-const request = async (file, method, what, more) => (await send(method, `/own/stacks/${encodeURIComponent(file.name)}${what}`, {
-    body: file.text, query: { prune: file.prune ? 1 : null, auth: file.auth ? 1 : null, ...more }, signal: file.view.signal,
-})).json();
+function edit(file, values) {
+    const { draft } = file;
+    Object.assign(draft, values);
+    const { name, text, original, host, service, prune, auth } = draft;
+    file.kept.save(draft, { name, host, service, prune, auth, text: saveText(text, original) });
+    if ('text' in values || 'name' in values)
+        readOutlineSoon(file);
+    file.view.refresh();
+}
+
+function reset(file, text) {
+    file.kept.clear();
+    Object.assign(file.draft, freshDraft(file.isNew ? '' : file.draft.name, text));
+    readOutlineSoon(file);
+    file.view.refresh();
+}
+
+function readOutlineSoon(file) {
+    clearTimeout(file.timer);
+    const refresh = () => readOutline(file).catch(failure => file.error = failure.message).finally(file.view.refresh);
+    if (file.isNew || mayDeploy(file.draft.name))
+        file.timer = setTimeout(refresh, outlineDelay);
+}
+
+/** The text and the name decide the services and the unset variables that the form offers. */
+async function readOutline(file) {
+    const { draft, view: { signal } } = file;
+    const { name, text } = draft;
+    clearTimeout(file.timer);
+    const stack = /^[a-z0-9][\w.-]*$/i.test(name) && mayDeploy(name) ? name : null; // the user may still be typing it
+    const found = await (await send('POST', '/own/outline', { body: { Text: text }, query: { stack }, signal })).json();
+    if (name !== draft.name || text !== draft.text)
+        return;
+    askFor(draft.variables, found.Unset ?? []);
+    Object.assign(file, { services: found.Services ?? [], stored: found.Stored ?? [], error: '' });
+}
+
+const serviceOf = ({ draft, services }) => services.includes(draft.service) ? draft.service : services[0];
+
+/** The editor's text gets the route only with the deploy, so the host name can be corrected until then. */
+const textOf = file =>
+    file.draft.host && file.services.length > 0 ? withRoute(file.draft.text, serviceOf(file), file.draft.host) : file.draft.text;
+
+function requirePasswords(text) {
+    const problems = text.split('\n').flatMap((line, i) =>
+        line.includes(hidden) ? [{ Where: `stack.yml:${i + 1}:${line.indexOf(hidden) + 1}`, Message: 'type this password again' }] : []);
+    if (problems.length > 0)
+        throw new Refusal(400, 'The browser has not kept the passwords of this draft.', problems);
+}
+
+function sourceOf(file) {
+    const { draft, view } = file;
+    const request = async (method, path, { variables, prune, force }, consent) => (await send(method, path, {
+        body: { Text: textOf(file), Variables: variables }, signal: method === 'POST' ? view.signal : undefined,
+        query: { prune: prune ? 1 : null, auth: draft.auth ? 1 : null, force: force ? 1 : null, ...consent },
+    })).json();
+    return {
+        isNew: file.isNew, action: 'Deploy', locate,
+        edit: values => edit(file, values),
+        inputs: () => [textOf(file), draft.auth],
+        prepare: () => readOutline(file), // a variable that somebody has stored since is no longer asked for
+        preview: async options => {
+            requirePasswords(draft.text);
+            return { dryRun: await request('POST', `${pathOf(file)}/preview`, options), stored: file.stored };
+        },
+        deploy: async ({ name }, options, consent) => {
+            const [text, reply] = [textOf(file), await consent(given => request('PUT', pathOf(file), options, given))];
+            Object.assign(file, { loaded: text, specs: null });
+            reset(file, text);
+            go(stackPath(name));
+            return reply;
+        },
+        command: ({ prune, force }) => joinWords([
+            'orch', 'stack', 'deploy', '-c', 'stack.yml', '--resolve-image', 'changed',
+            ...[prune && '--prune', draft.auth && '--with-registry-auth', force && '--force'].filter(Boolean), draft.name,
+        ]),
+        note: ({ dryRun }) =>
+            changesOf(dryRun).length === 0 && textOf(file) !== file.loaded && 'A deploy only stores the new text of the file.',
+    };
+}
+
+const placeOf = problem => /^stack\.yml:(\d+):(\d+)$/.exec(problem.Where)?.slice(1).map(Number);
+
+function locate(problem) {
+    const [line, column] = placeOf(problem) ?? [];
+    return line ? button(`Line ${line}, column ${column}`, () => goTo(editorId, line, column), 'quiet') : null;
+}
+
+/** Returns a warning if the editor's text is older than the stack. */
+function outdatedNote({ inputs, draft, loaded }) {
+    const isLastPasted = inputs.Text === draft.text && !inputs.IsTextCurrent;
+    const since = isLastPasted ? 'this file was pasted' : draft.original !== loaded && 'this draft was begun';
+    return since && h('p.away', { key: 'outdated' }, `The stack has changed since ${since}. A deploy of it undoes those changes.`);
+}
 
 function originNote(file) {
     const { Text: pasted, IsTextCurrent: isCurrent } = file.inputs;
+    const { text, original } = file.draft;
+    if (outdatedNote(file))
+        return null;
     if (isCurrent)
-        return h('p.note', 'This is the file of the last deploy, as it was pasted.');
-    if (pasted && pasted === file.text)
-        return h('p.away', 'The stack has changed since this file was pasted. A deploy of it undoes those changes.');
+        return h('p.note', 'This is the file of the running version, as it was pasted.');
     const open = () => edit(file, { text: pasted, isRevealed: maskStackFile(pasted) === pasted });
     return h('p.note', 'This file is generated from the running stack. It never includes the contents of secrets.',
-        pasted && [' The stack differs from the file that was pasted last. ', button('Open that file', open, 'quiet')]);
+        pasted && text === original
+            && [' The stack differs from the file that was pasted last. ', button('Open that file', open, 'quiet')]);
 }
 
-const readOnly = file => h('div.deploy', { key: 'listing' }, listing(maskStackFile(file.text), 'Stack file'), h('div.card.side',
-    mayDeploy(file.name)
-        && [h('p', 'Passwords in this file are hidden.'), button('Show passwords and edit', () => set(file, { isRevealed: true }), 'main')],
-    originNote(file)));
-
-function form(file) {
-    const locations = (file.problem?.problems ?? []).map(({ Where: where, Message: message }) => {
-        const [, line, column] = /^stack\.yml:(\d+):(\d+)$/.exec(where) ?? [];
-        return { line: Number(line), column: Number(column), where, message };
-    });
-    const onsubmit = event => {
-        event.preventDefault();
-        work(file, () => preview(file));
+function readOnly(file) {
+    const reveal = () => {
+        file.draft.isRevealed = true;
+        file.view.refresh();
     };
-    const option = (name, text) => h('label.option',
-        h('input', { type: 'checkbox', checked: file[name], onchange: event => set(file,
-            { [name]: event.target.checked, preview: null }) }), text);
-    return h('form.deploy', { onsubmit },
-        editor({
-            id: editorId, text: file.text, label: 'Stack file', marks: locations.map(one => one.line),
-            ontext: text => edit(file, { text }),
-        }),
+    return h('div.deploy', { key: 'listing' }, listing(maskStackFile(file.draft.text), 'Stack file'), h('div.card.side',
+        mayDeploy(file.draft.name) && [h('p', 'Passwords in this file are hidden.'), button('Show passwords and edit', reveal, 'main')],
+        outdatedNote(file), originNote(file)));
+}
+
+const discard = file => ask({
+    title: 'Discard this draft?', text: 'Your changes to the file are lost.', action: 'Discard', done: 'The draft was discarded',
+    run: () => reset(file, file.loaded),
+});
+
+function form(file, watch) {
+    const { draft, form: steps } = file;
+    const marks = (steps.problem()?.problems ?? []).map(problem => placeOf(problem)?.[0]);
+    const credentials = steps.option('auth', 'Send registry credentials to the nodes');
+    return h('form.deploy', { onsubmit: steps.onsubmit },
+        editor({ id: editorId, text: draft.text, label: 'Stack file', marks, ontext: text => edit(file, { text }) }),
         h('div.card.side',
-            file.isNew && stackNameField(file.name, event => edit(file, { name: event.target.value })),
-            file.variables.draw(file.name, file.hasUnset && 'The file needs these values. The cluster stores them for this stack.'),
-            routeFields(file),
-            option('prune', 'Remove services that are not in the file'), option('auth', 'Send registry credentials to the nodes'),
-            h('div.actions', { key: 'actions' },
-                h('button', { class: file.preview ? null : 'main', disabled: file.isBusy }, previewLabel(file)),
-                file.preview && hasChanges(file)
-                    && h('button.main', { type: 'button', disabled: file.isBusy, onclick: () => deploy(file) }, 'Deploy')),
-            file.problem && h('div.problem', { role: 'alert' }, h('p', file.problem.message),
-                locations.length > 0 && h('ul', locations.map(locationItem))),
-            file.preview ? previewOf(file) : !file.isNew && originNote(file)));
+            watch && h('p.away', { key: 'watched' }, 'This stack is deployed from Git. The next commit overwrites what you deploy here.'),
+            file.isNew && stackNameField(draft.name, event => edit(file, { name: event.target.value })),
+            outdatedNote(file), errorNote(file.error),
+            steps.draw([routeFields(file), credentials], !file.isNew && originNote(file)),
+            draft.text !== draft.original && h('p.note', { key: 'draft' }, 'This tab keeps your draft, without its passwords. ',
+                button('Discard the draft', () => discard(file), 'quiet'))));
 }
-
-function previewLabel(file) {
-    if (file.isBusy)
-        return 'Working…';
-    return file.variables.filled().length > 0 ? 'Store variables and preview' : 'Preview changes';
-}
-
-const serviceOf = file => file.services.includes(file.service) ? file.service : file.services[0];
 
 const routeFields = file => file.services.length > 0 && h('div.pair', { key: 'route' },
     h('label', 'Add a host name', h('input', {
-        value: file.host, placeholder: 'app.example.com', autocomplete: 'off', spellcheck: 'false',
-        oninput: event => set(file, { host: event.target.value.trim(), preview: null }),
+        value: file.draft.host, placeholder: 'app.example.com', autocomplete: 'off', spellcheck: 'false',
+        oninput: event => edit(file, { host: event.target.value.trim() }),
     })),
-    h('label', 'For the service', h('select', { onchange: event => set(file, { service: event.target.value }) },
+    h('label', 'For the service', h('select', { onchange: event => edit(file, { service: event.target.value }) },
         file.services.map(key => h('option', { key, value: key, selected: key === serviceOf(file) }, key)))),
-    file.host && h('p.note', 'The preview adds this route to the end of the file.'));
-
-const locationItem = ({ line, column, where, message }) =>
-    h('li', line ? button(`Line ${line}, column ${column}`, () => goTo(editorId, line, column), 'quiet') : where, `: ${message}`);
-
-/** A preview counts only for the text and the options that it was made from. */
-async function preview(file) {
-    clearTimeout(file.timer);
-    await outline(file); // a variable that somebody has stored meanwhile is no longer asked for
-    if (file.variables.filled().length > 0) {
-        await file.variables.store(file.name);
-        await outline(file);
-    }
-    if (file.host && file.services.length > 0)
-        set(file, { text: withRoute(file.text, serviceOf(file), file.host), host: '' });
-    const inputs = () => JSON.stringify([file.name, file.text, file.prune, file.auth, file.host, file.variables.filled()]);
-    const asked = inputs();
-    const result = await request(file, 'POST', '/preview');
-    file.preview = asked === inputs() ? result : null;
-}
-
-const changesOf = ({ Plan: plan }) => plan?.Changes ?? [];
-
-/** A new comment changes no service, but the cluster keeps the text. */
-const hasNewText = ({ text, loaded }) => text !== loaded;
-
-const hasChanges = file => changesOf(file.preview).length > 0 || hasNewText(file);
-
-const warningsOf = ({ Warnings: warnings = [] }) => warnings.map(text => text.replace(/^WARNING: /, ''));
-
-const commandOf = ({ name, prune, auth }) =>
-    `orch stack deploy -c stack.yml --resolve-image changed${prune ? ' --prune' : ''}${auth ? ' --with-registry-auth' : ''} ${quote(name)}`;
-
-/** The warnings must be in sight with the button that deploys. The element gets its position after this call. */
-const reveal = element => void queueMicrotask(() => element.scrollIntoView({ block: 'nearest' }));
-
-const planOf = preview => ({ ...preview.Plan, Questions: preview.Questions });
-
-function previewOf(file) {
-    const plan = planOf(file.preview);
-    const all = changesOf(file.preview);
-    return h('section.preview', { key: 'preview', 'aria-live': 'polite', met: reveal },
-        h('h2', all.length === 0 ? 'No changes' : count(all.length, 'change')),
-        warningsOf(file.preview).map(text => h('p.away', text)),
-        lossList(plan),
-        stacks().get(file.name)?.some(service => service.IsStopped) && h('p.away', 'A deploy starts the stopped services.'),
-        changeList(all),
-        plan?.Mounts?.map(line => h('p.note', `${line}.`)),
-        all.length === 0 && hasNewText(file) && h('p.note', 'A deploy only stores the new text of the file.'),
-        hasChanges(file) && command(commandOf(file)));
-}
-
-function deploy(file) {
-    const removed = changesOf(file.preview).filter(change => change.Action === 'removed');
-    const [same, message] = [commandOf(file), `${file.name} is being deployed`];
-    const [plan, consent, shown] = [planOf(file.preview), consenting(planOf(file.preview)), warningsOf(file.preview)];
-    const fields = () => lossList(plan);
-    const run = async () => {
-        const further = warningsOf(await consent(given => request(file, 'PUT', '', given))).filter(text => !shown.includes(text));
-        if (further.length > 0)
-            warned(`The deploy of ${file.name} has ${count(further.length, 'warning')}`, further);
-        Object.assign(file, { preview: null, loaded: file.text, specs: null });
-        go(stackPath(file.name));
-    };
-    if (removed.length === 0 && questionsOf(plan).length > 0)
-        return ask({ title: `Deploy ${file.name}?`, action: 'Deploy', name: file.name, fields, same, run, done: message });
-    if (removed.length === 0)
-        return work(file, () => run().then(() => done(message, same)));
-    return ask({
-        title: `Deploy ${file.name} and remove ${count(removed.length, 'object')}?`, action: 'Deploy and remove', same, run, done: message,
-        text: `This removes ${removed.map(change => `${change.Kind} ${change.Name}`).join(', ')}.`,
-        fields, name: removed.length === 1 ? removed[0].Name : file.name,
-    });
-}
+    file.draft.host && h('p.note', 'The deploy adds this route to the end of the file.'));

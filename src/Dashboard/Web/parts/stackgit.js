@@ -1,77 +1,101 @@
-// A stack from Git: the form that begins to watch a branch, and the result of its last deploy.
-import { sentencesOf } from '../lib/api.js';
+// A stack from Git: the form that previews a branch and then watches it, and the result of the watch's last deploy.
+import { post, put, Refusal } from '../lib/api.js';
+import { questionsOf } from '../lib/consent.js';
+import { draftOf } from '../lib/drafts.js';
+import { hidden, mask } from '../lib/masking.js';
 import { go } from '../lib/navigation.js';
 import { stackPath } from '../lib/paths.js';
+import { refreshPolls } from '../lib/poll.js';
 import { mayAdminister } from '../lib/session.js';
-import { quote } from '../lib/shell.js';
-import { stacks } from '../lib/stacks.js';
-import { gitSource, unsetInLog } from '../lib/stacktext.js';
+import { joinWords } from '../lib/shell.js';
+import { gitParts, gitSource } from '../lib/stacktext.js';
 import { h } from '../lib/view.js';
-import { command } from './command.js';
+import { deployForm } from './deployform.js';
 import { field, stackNameField } from './dialog.js';
-import { card } from './layout.js';
-import { done } from './message.js';
-import { newVariables } from './newvariables.js';
-import { createWatch, runWatch, watchCard } from './watches.js';
+import { button, card } from './layout.js';
+import { askFor, noVariables } from './newvariables.js';
+import { planOf } from './plan.js';
+import { editWatch, watchCard, watchPath } from './watches.js';
 
-/** Returns a function that draws a form around its content, with a button and the last refusal. */
-function submitting(view, run) {
-    const state = { isBusy: false, problem: null };
-    const onsubmit = async event => {
-        event.preventDefault();
-        Object.assign(state, { isBusy: true, problem: null });
-        view.refresh();
-        await run().catch(failure => state.problem = failure);
-        state.isBusy = false;
-        view.refresh();
-    };
-    return (action, ...content) => h('form.body.form', { onsubmit }, content,
-        state.problem && h('div.problem', { key: 'problem', role: 'alert' }, sentencesOf(state.problem).map(line => h('p', line))),
-        h('div.actions', { key: 'actions' }, h('button.main', { disabled: state.isBusy }, state.isBusy ? 'Working…' : action)));
-}
+const draftKey = name => `git ${name ?? ''}`;
 
-/** Returns a function that draws the form for a new stack. */
-export function gitForm(view) {
-    const [given, variables] = [{ url: '', branch: '', folder: '', name: '' }, newVariables(view.refresh)];
-    const source = () => gitSource(given.url, given.branch, given.folder);
-    const same = () => `orch stack watch ${quote(source() || 'URL')} ${quote(given.name || 'STACK')}`;
-    const form = submitting(view, async () => {
-        await variables.store(given.name); // the first deploy begins at once
-        await createWatch({ name: given.name, source: source() });
-        done(`Watching ${given.name}`, same());
-        go(stackPath(given.name, 'git'));
-    });
-    const set = name => event => {
-        given[name] = event.target.value.trim();
+/** Returns a function that draws the form, for a new stack if `edited` is null. It takes the watches that exist. */
+export function gitForm(view, edited, close) {
+    const kept = draftOf(draftKey(edited?.name));
+    const given = { ...gitParts(edited?.source ?? ''), file: edited?.stack ?? '', name: edited?.name ?? '', prune: false };
+    const draft = kept.whole ?? { ...given, ...kept.saved, variables: noVariables() };
+    const edit = values => {
+        const { url, branch, folder, file, name, prune } = Object.assign(draft, values);
+        kept.save(draft, { ...url !== given.url && { url: mask(url) }, branch, folder, file, name, prune });
         view.refresh();
     };
-    const input = (label, name, more) => field(label, name, given[name], { oninput: set(name), ...more });
-    return () => card('Deploy a folder at each commit', null, form('Watch and deploy',
-        input('Repository', 'url', { required: true, placeholder: 'https://git.example/team/stacks.git' }),
-        h('div.pair', input('Branch', 'branch', { placeholder: 'the default branch' }), input('Folder', 'folder', { placeholder: '.' })),
-        h('p.note', 'Every manager must be able to read the repository. Host names go into its stack file, as routes.'),
-        stackNameField(given.name, set('name')),
-        stacks().has(given.name) && h('p.away', { key: 'exists' }, `The stack ${given.name} exists. The branch’s files will change it.`),
-        variables.draw(given.name, 'Add those that the stack file needs, such as passwords. They are stored before the first deploy.'),
-        h('div.same', { key: 'same' }, h('p.note', 'Equivalent command'), command(same()))));
+    let replaced = edited;
+    const end = () => {
+        kept.clear();
+        close?.();
+    };
+    const steps = deployForm(view, draft, sourceOf(view, draft, { isNew: !edited, edit, end, isReplacing: () => Boolean(replaced) }));
+    const set = name => event => edit({ [name]: event.target.value.trim() });
+    const input = (label, name, more) => field(label, name, draft[name], { oninput: set(name), ...more });
+    return (watches = []) => {
+        replaced = edited ?? watches.find(watch => watch.name === draft.name);
+        return card(edited ? 'Edit the watch' : 'Deploy a folder at each commit', edited && button('Cancel', end, 'quiet'),
+            h('form.body.form', { onsubmit: steps.onsubmit },
+                input('Repository', 'url', { required: true, placeholder: 'https://git.example/team/stacks.git' }),
+                h('div.pair',
+                    input('Branch', 'branch', { placeholder: 'the default branch' }), input('Folder', 'folder', { placeholder: '.' })),
+                input('Stack file in the folder', 'file', { placeholder: 'compose.yml' }),
+                h('p.note', 'Every manager must be able to read the repository. Host names go into its stack file, as routes.'),
+                !edited && stackNameField(draft.name, set('name')),
+                !edited && replaced
+                    && h('p.away', { key: 'watched' }, `${draft.name} watches ${replaced.source}. This replaces that watch.`),
+                steps.draw()));
+    };
 }
 
-/** Returns a function that draws a stack's watch, with fields for the variables that its last deploy has missed. */
-export function gitStatus(view) {
-    const variables = newVariables(view.refresh);
-    let shown;
-    const form = submitting(view, async () => {
-        await variables.store(shown.name);
-        await runWatch(shown);
-    });
+function sourceOf(view, draft, { isNew, edit, end, isReplacing }) {
+    const source = () => gitSource(draft.url, draft.branch, draft.folder);
+    const requestOf = ({ variables, prune, force, chosen }) =>
+        ({ Source: source(), File: draft.file, Variables: variables, Prunes: prune, IsForced: force, Accepted: chosen });
+    return {
+        isNew, edit, action: 'Watch and deploy',
+        inputs: () => [source(), draft.file],
+        preview: async options => {
+            if (draft.url.includes(hidden))
+                throw new Refusal(400, 'The browser has not kept the password in the repository’s address. Type it again.');
+            const found = await post(`${watchPath(draft.name)}/preview`, requestOf(options), { signal: view.signal });
+            askFor(draft.variables, found.Outline?.Unset ?? []);
+            if (!found.DryRun)
+                throw new Refusal(400, `The commit ${found.Commit.slice(0, 8)} cannot be deployed.`, found.Problems);
+            return { dryRun: found.DryRun, stored: found.Outline?.Stored ?? [], commit: found.Commit };
+        },
+        deploy: async ({ name, dryRun, commit }, options) => {
+            const codes = new Set([...options.chosen, ...questionsOf(planOf(dryRun)).map(question => question.code)]);
+            const request = { ...requestOf(options), Commit: commit, Accepted: [...codes] };
+            await put(watchPath(name), request, { query: { stamp: dryRun.Plan.Stamp } });
+            end();
+            refreshPolls();
+            go(stackPath(name, 'git'));
+        },
+        command: () => [
+            isReplacing() && joinWords(['orch', 'stack', 'watch', 'rm', draft.name]),
+            joinWords(['orch', 'stack', 'watch', ...draft.file ? ['-c', draft.file] : [], source(), draft.name]),
+        ].filter(Boolean).join(' && '),
+        note: ({ commit }) => `This is the plan of commit ${commit.slice(0, 8)}. Later commits are deployed without a preview.`,
+    };
+}
+
+/** Returns a function that draws a stack's watch, and its form while the user edits it. */
+export function gitStatus(view, name) {
+    let form = null;
+    let isEditing = view.query.has('edit') || Boolean(draftOf(draftKey(name)).saved);
+    const setEditing = value => {
+        [isEditing, form] = [value, null];
+        view.refresh();
+    };
     return watch => {
-        const unset = watch.builder || watch.state === 'waiting' ? [] : unsetInLog(watch.log ?? '');
-        shown = watch;
-        variables.askFor(unset);
-        return [
-            unset.length > 0 && mayAdminister() && card('The stack file needs values', null,
-                form('Store and deploy again', variables.draw(watch.name))),
-            watchCard(watch, 'Watched branch'),
-        ];
+        if (isEditing && mayAdminister())
+            form ??= gitForm(view, watch, () => setEditing(false));
+        return [form?.(), watchCard(watch, 'Watched branch', () => watch.tag ? editWatch(watch) : setEditing(true))];
     };
 }

@@ -5,7 +5,7 @@ import { poll } from '../lib/poll.js';
 import { mayDeploy } from '../lib/session.js';
 import { quote } from '../lib/shell.js';
 import { h } from '../lib/view.js';
-import { ask, field } from './dialog.js';
+import { ask, field, variableName } from './dialog.js';
 import { facts } from './facts.js';
 import { button, card, errorNote } from './layout.js';
 import { variable } from './settings.js';
@@ -20,12 +20,17 @@ export function followVariables(view, stack) {
     const set = given => ask({
         title: given ? `Change ${given}` : 'Store a variable', action: 'Store', note, isWide: true,
         fields: () => [
-            field('Name', 'variable', given ?? '', { required: true, readonly: Boolean(given) }),
+            field('Name', 'variable', given ?? '', { required: true, readonly: Boolean(given), ...variableName }),
             h('label', 'Value', h('textarea', { name: 'value', rows: 3, spellcheck: 'false', autocomplete: 'off' })),
+            h('label.option', h('input', { type: 'checkbox', name: 'empty' }), 'Store an empty value'),
         ],
         same: ({ variable: name }) => `orch stack env set ${quote(stack)} ${quote(name || 'NAME')}=VALUE`,
         done: ({ variable: name }) => `${name} was stored`,
-        run: ({ variable: name, value }) => post(path, { Set: [`${name.trim()}=${value.replaceAll('\r\n', '\n')}`] }),
+        run: ({ variable: name, value, empty }) => {
+            if (value.trim() === '' && !empty)
+                throw new Error('Enter a value, or choose “Store an empty value”.');
+            return post(path, { Set: [`${name}=${value.replaceAll('\r\n', '\n')}`] });
+        },
     });
     const remove = name => ask({
         title: `Remove ${name}?`, name, action: 'Remove', note, text: 'The cluster keeps no other copy of its value.',

@@ -1,12 +1,11 @@
 // Watched branches. src/Shared/Model/BuildWatch.cs describes the configs that hold them. A watch without an image deploys a folder.
-import { encodeData } from '../actions/payload.js';
-import { get, post, remove } from '../lib/api.js';
+import { get, post, put, remove } from '../lib/api.js';
 import { poll } from '../lib/poll.js';
 import { isRedacted, mayAdminister, mayReadCluster } from '../lib/session.js';
 import { joinWords } from '../lib/shell.js';
 import { h } from '../lib/view.js';
 import { capitalized } from '../lib/words.js';
-import { act, ask } from './dialog.js';
+import { act, ask, field } from './dialog.js';
 import { facts } from './facts.js';
 import { button, card, stackLink, tag } from './layout.js';
 import { time } from './time.js';
@@ -19,9 +18,27 @@ export const followWatches = (view, every = 2_000) => poll(async () => {
     return configs.filter(config => config.Spec.Name.startsWith(namePrefix)).map(watchOf).sort((a, b) => a.name.localeCompare(b.name));
 }, { every, signal: view.signal, isWanted: mayReadCluster });
 
-export const createWatch = ({ name, source, image = '', file = '' }) => post('/configs/create', {
-    Name: namePrefix + name.trim(), Data: encodeData(source.trim()),
-    Labels: { [`${labelPrefix}tag`]: image.trim(), [`${labelPrefix}stack`]: file.trim() },
+export const watchPath = name => `/orch/watches/${encodeURIComponent(name)}`;
+
+/** The dialog for a watch that builds an image. `watch` is null for a new one, which must not take the name of one of `others`. */
+export const editWatch = (watch, others = []) => ask({
+    title: watch ? `Edit the watch ${watch.name}` : 'Watch a branch', action: 'Watch', isWide: true, done: ({ name }) => `Watching ${name}`,
+    text: 'Every manager must be able to read the repository.',
+    fields: () => [
+        field('Repository, as URL#BRANCH:FOLDER', 'source', watch?.source ?? '', { required: true }),
+        field('Name of the watch and of its stack', 'name', watch?.name ?? '', { required: true, readonly: Boolean(watch) }),
+        field('Image', 'image', watch?.tag ?? '', { required: true }),
+        field('Stack file to deploy after each build (optional)', 'file', watch?.stack ?? ''),
+    ],
+    same: ({ source, name, image, file }) => [
+        watch && commandOf(image, 'rm', name),
+        joinWords(['orch', 'build', 'watch', '--name', name, '--tag', image, ...file ? ['--stack', file] : [], source]),
+    ].filter(Boolean).join(' && '),
+    run: ({ source, name, image, file }) => {
+        if (others.some(other => other.name === name.trim()))
+            throw new Error(`The watch ${name} exists. Edit it, or choose another name.`);
+        return put(watchPath(name.trim()), { Source: source.trim(), Tag: image.trim(), File: file.trim(), Push: watch?.push === 'true' });
+    },
 });
 
 export const deploysStack = watch => !watch.tag || Boolean(watch.stack);
@@ -42,8 +59,18 @@ function stateOf({ state, problem, builder }) {
     return { word: capitalized(state || 'waiting'), tone: builder || !state || state === 'waiting' ? 'starts' : 'runs' };
 }
 
-export function watchCard(watch, title = watch.name) {
-    const actions = mayAdminister() && h('div.links',
+export const hasFailed = watch => stateOf(watch).tone === 'fails';
+
+/** The state of a stack whose watch has not made it yet. */
+export const firstDeployOf = watch =>
+    hasFailed(watch) ? { word: 'Not deployed', tone: 'fails' } : { word: 'No services yet', tone: 'starts' };
+
+/** Stands beside the state of a stack, which runs an earlier commit. */
+export const failedCommit = watch =>
+    watch && hasFailed(watch) && tag({ word: watch.problem ? 'Branch not readable' : 'Commit failed', tone: 'fails' });
+
+export function watchCard(watch, title, edit) {
+    const actions = mayAdminister() && h('div.links', button('Edit', edit, 'quiet'),
         button(watch.tag ? 'Rebuild' : 'Deploy again', () => runWatch(watch), 'quiet'), button('Remove', () => end(watch), 'quiet'));
     return card(title, actions, facts([
         [watch.tag ? 'Last build' : 'Last deploy', [tag(stateOf(watch)), ' ', watch.at && time(watch.at)]],

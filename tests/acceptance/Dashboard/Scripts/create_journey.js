@@ -47,7 +47,7 @@ async function openSite(host, name) {
     await site.close();
 }
 
-step('a pasted file asks for its unset variable, and the preview warns while it has no value', async () => {
+step('a pasted file asks for its unset variable, and the deploy waits while it has no value', async () => {
     browser = await launch(`--host-resolver-rules=MAP *.test ${nodeAddress}`, '--no-proxy-server');
     server = await dashboard(socket);
     page = await open(browser, server.address);
@@ -58,7 +58,7 @@ step('a pasted file asks for its unset variable, and the preview warns while it 
     await text.fill(wordpress);
     await page.getByLabel('Value of DB_PASSWORD').waitFor();
     await button('Preview changes').click();
-    await see('The "DB_PASSWORD" variable is not set');
+    await see('The deploy waits for a value');
     await shoot('unset');
 });
 step('the password is generated, and the host name becomes a route in the file', async () => {
@@ -67,15 +67,15 @@ step('the password is generated, and the host name becomes a route in the file',
     await page.getByLabel('Add a host name').fill('blog.test');
     assert.equal(await page.getByLabel('For the service').inputValue(), 'wordpress');
     await shoot('form');
-    await button('Store variables and preview').click();
+    await button('Preview changes').click();
     await see('Folder ./db is stored in the volume blog_db');
     assert.equal(await page.getByText('variable is not set').count(), 0);
-    assert.match(await orch('stack', 'env', 'ls', '--format', '{{.Value}}', 'blog'), /^[0-9a-f]{64}$/);
     await shoot('preview');
 });
 step('the deploy serves WordPress', async () => {
     await button('Deploy').click();
     await see('2 of 2 tasks running');
+    assert.match(await orch('stack', 'env', 'ls', '--format', '{{.Value}}', 'blog'), /^[0-9a-f]{64}$/);
     await page.getByRole('link', { name: 'blog.test' }).first().waitFor();
     await shoot('stack');
     await openSite('blog.test', 'wordpress');
@@ -126,12 +126,13 @@ step('a folder in Git is watched, and its missing variable is entered', async ()
     await button('Add a variable').click();
     await page.getByLabel('Name of the variable').fill('SITE');
     await page.getByLabel('Value of SITE').fill('news.test');
+    await button('Preview changes').click();
+    await button('Generate DB_PASSWORD').click();
+    await shoot('git-missing');
+    await button('Preview changes').click();
     await see(`orch stack watch 'git://${switchAddress}/stacks#main:news' news`);
     await shoot('git');
     await button('Watch and deploy').click();
-    await button('Generate DB_PASSWORD').click();
-    await shoot('git-missing');
-    await button('Store and deploy again').click();
     await see(/^Deployed [0-9a-f]+$/);
     await shoot('git-deployed');
     await openSite('news.test', 'git-wordpress');

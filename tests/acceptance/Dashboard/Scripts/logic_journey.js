@@ -105,12 +105,11 @@ step('the commands of a problem stand apart from its sentences, and no encoded U
         'No response from 10.0.0.2:2377: timeout');
 });
 
-step('a route is added as text, and the log of a watch names its unset variables', () => {
+step('a route is added as text, and the address of a watch is split into its fields', () => {
     assert.equal(lib.withRoute('a: 1 # one\n\n', 'null', '*.a]'),
         'a: 1 # one\n---\nservices:\n  "null":\n    x-orch:\n      routes: ["*.a]"]\n');
-    assert.deepEqual(
-        lib.unsetInLog('The "A" variable is not set.\nc.yml:1:2: required variable B is missing a value\nthe variable A is not set'),
-        ['A', 'B']);
+    for (const source of ['git@host:a.git', 'https://host/a.git#main', 'ssh://host:22/a#:one/two', 'git://host/a#v1:a:b'])
+        assert.equal(lib.gitSource(...Object.values(lib.gitParts(source))), source);
 });
 
 const line = (at, text) => ({ at: lib.sortableTime(`2025-01-01T00:00:${at}Z`), source: '#1', text });

@@ -100,7 +100,7 @@ step('a variable is stored, is not shown if it is a password, and is removed', a
     await page.getByRole('button', { name: 'Store a variable' }).click();
     const dialog = page.getByRole('dialog');
     await dialog.getByLabel('Name', { exact: true }).fill('DB_PASSWORD');
-    await dialog.getByLabel('Value').fill('hunter4');
+    await dialog.getByLabel('Value', { exact: true }).fill('hunter4');
     await dialog.getByRole('button', { name: 'Store', exact: true }).click();
     await page.getByRole('button', { name: 'Remove DB_PASSWORD' }).click();
     assert.doesNotMatch(await page.locator('main').innerText(), /hunter4/);
