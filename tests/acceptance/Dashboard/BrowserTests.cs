@@ -1,5 +1,6 @@
 using System.Globalization;
 using Orchestrator.Tests.Acceptance.Clients;
+using static Orchestrator.Tests.Acceptance.Dashboard.BrowserJourney;
 
 namespace Orchestrator.Tests.Acceptance.Dashboard;
 
@@ -9,10 +10,6 @@ namespace Orchestrator.Tests.Acceptance.Dashboard;
 /// </summary>
 public sealed class BrowserTests
 {
-    private const string Scripts = "tests/acceptance/Dashboard/Scripts";
-
-    private static readonly string Pictures = Checkout.At("build/dashboard");
-
     [Fact]
     public async Task People_scale_roll_back_type_and_upload()
     {
@@ -101,22 +98,5 @@ public sealed class BrowserTests
         if (Environment.GetEnvironmentVariable("ORCH_PAGE_MINUTES") is { } minutes)
             journey.Limit += TimeSpan.FromMinutes(double.Parse(minutes, CultureInfo.InvariantCulture));
         await TakeAsync(journey, "stay_journey.js");
-    }
-
-    /// <summary>Chromium ends its requests whenever a link or an address changes, so it gets a network namespace of its own.</summary>
-    private static Task TakeAsync(Journey journey, string script, params IEnumerable<(string Name, string Value)> more) =>
-        TakeAsync(journey, ["unshare", "--net", "sh", "-c", "ip link set lo up && exec node \"$0\""], script, more);
-
-    /// <param name="node">The command that runs a script.</param>
-    private static async Task TakeAsync(Journey journey, string[] node, string script, params IEnumerable<(string Name, string Value)> more)
-    {
-        Assert.SkipUnless(ClientPrograms.Has("node") && ClientPrograms.Has("chromium"), "node or chromium is not on this machine");
-        var packages = await ClientPrograms.NpmAsync("tests/acceptance/Dashboard/Npm");
-        Directory.CreateDirectory(Pictures);
-        using var cpuOfBrowser = await LabBudget.Machine.AdmitAsync(LabBudget.HostsPerCpu);
-        await journey.RunAsync(
-            node[0], [.. node[1..], Checkout.At($"{Scripts}/{script}")],
-            [("NODE_PATH", packages), ("ORCH", OrchBinary.Path), ("SHOTS", Pictures), .. more]);
-        journey.Finish();
     }
 }
