@@ -60,6 +60,7 @@ internal sealed class ApiForwarder(
         }
 
         var id = task.Status.ContainerStatus!.ContainerId;
+        request.MaskAs(manager.Cluster.Current.Services.GetValueOrDefault(task.ServiceId)?.Spec.Labels);
         if (task.NodeId == manager.Self)
             await local(request.With("id", id));
         else if (route.ShowsTasks && request.IsRedacted)

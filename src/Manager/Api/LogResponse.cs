@@ -24,6 +24,7 @@ internal sealed class LogResponse(ApiRequest request, RunningManager manager, Lo
 
     internal async Task WriteAsync()
     {
+        request.MaskAs(logs.Service.Spec.Labels);
         var frames = await request.LogAsync(IsFramed ? LogFraming.Multiplexed : LogFraming.Raw, logs.Query);
         if (hasNoticeFrames && logs.Query.Grep is not null)
             await frames.WriteScopeAsync(LogNoticePlan.DescribeScope(logs, manager.Cluster.Current), request.Stop);

@@ -205,6 +205,10 @@ public sealed class ApiRequest(HttpContext http, IReadOnlyDictionary<string, str
     /// <summary>Begins a response of JSON lines.</summary>
     public Task<JsonLines> LinesAsync() => JsonLines.StartAsync(Http, Version);
 
+    /// <summary>The response is about the object with these labels, so it hides values by the names that they have in its stack.</summary>
+    public void MaskAs(IReadOnlyDictionary<string, string>? labels) =>
+        Http.Features.Get<MaskFeature>()?.Stack = labels?.GetValueOrDefault(StackSpec.NamespaceLabel);
+
     /// <summary>Begins a log stream, and sends its headers before the first record is there.</summary>
     public async Task<LogFrames> LogAsync(LogFraming framing, LogQuery query)
     {

@@ -11,8 +11,11 @@ internal sealed class MaskFeature(Func<UserSpec?, ValueMask> find, ApiUser? user
     /// <summary>The contracts of a call that views other stacks, with the mask for which they were made.</summary>
     internal (ValueMask Mask, JsonContext Context)? Viewing { get; set; }
 
-    /// <summary>Asked for each message, because a stream outlasts a change of the values. A viewed stack gets a viewer's mask.</summary>
-    internal ValueMask Current() => user is { IsViewing: true } ? find(null) : OfOwnObjects();
+    /// <summary>The one stack that the response is about, if its handler has named it.</summary>
+    internal string? Stack { get; set; }
 
-    internal ValueMask OfOwnObjects() => find(user?.Spec);
+    /// <summary>Asked for each message, because a stream outlasts a change of the values. A viewed stack gets a viewer's mask.</summary>
+    internal ValueMask Current() => user is { IsViewing: true } ? find(null).For(Stack) : OfOwnObjects();
+
+    internal ValueMask OfOwnObjects() => find(user?.Spec).For(Stack);
 }

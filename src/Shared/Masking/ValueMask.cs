@@ -17,6 +17,9 @@ public sealed class ValueMask
     /// <summary>By their first characters, the longest first.</summary>
     private readonly Dictionary<long, Form[]> forms;
 
+    /// <summary>By stack: the masks of the stacks that store a value for which this mask has another stack's name.</summary>
+    private readonly Dictionary<string, Lazy<ValueMask>> ofStacks = new(StringComparer.Ordinal);
+
     /// <param name="values">A name may have several. A short value counts only in the quotes in which messages repeat it.</param>
     public ValueMask(IEnumerable<KeyValuePair<string, string>> values) : this([], values)
     {
@@ -38,9 +41,32 @@ public sealed class ValueMask
 
     public bool IsEmpty => forms.Count == 0;
 
+    /// <summary>Whether <see cref="For"/> gives some stack another mask.</summary>
+    internal bool DependsOnStack => ofStacks.Count > 0;
+
     private IEnumerable<Form> AllForms => forms.Values.SelectMany(same => same);
 
     public static string Reference(string name) => $"${{{name}}}";
+
+    /// <summary>The mask for a reader of several stacks.</summary>
+    public static ValueMask Combine(IReadOnlyDictionary<string, List<KeyValuePair<string, string>>> valuesByStack)
+    {
+        var all = valuesByStack.Values.SelectMany(values => values).ToList();
+        var mask = new ValueMask(all);
+        var chosen = mask.AllForms.ToHashSet();
+        foreach (var (stack, own) in valuesByStack)
+        {
+            if (!new ValueMask(own).AllForms.All(chosen.Contains))
+                mask.ofStacks[stack] = new(() => new(own.Concat(all)));
+        }
+
+        return mask;
+    }
+
+    /// <summary>
+    /// Hides the same values in a text of this stack, and prefers its own names. Another stack's name would tell that both store one value.
+    /// </summary>
+    public ValueMask For(string? stack) => stack is not null && ofStacks.TryGetValue(stack, out var own) ? own.Value : this;
 
     /// <summary>A mask with more values. A value that this mask has keeps its name.</summary>
     public ValueMask With(IEnumerable<KeyValuePair<string, string>> values) => new(AllForms, values);

@@ -117,6 +117,22 @@ public sealed class MaskedOutputTests
         Assert.Equal([$"PASSWORD={Password}"], masks.ListIn("shop", WebTask.Spec));
     }
 
+    [Theory]
+    [InlineData("bank")]
+    [InlineData("zoo")]
+    public async Task A_viewer_cannot_tell_that_another_stack_stores_the_same_value(string other)
+    {
+        var change = new StackEnvChange { Set = [$"FOREIGN_PASSWORD={Password}", "FOREIGN_KEY=battery-staple-2"] };
+        Assert.Equal(204, (await scene.Files.SendAsync(null, "POST", $"/orch/stacks/{other}/env", change)).Status);
+        await DeployAsync();
+        Log($"started with {Password} and battery-staple-2\n");
+
+        var viewer = await ReadEverythingAsync("eve");
+
+        Assert.Contains("started with ${PASSWORD} and ${FOREIGN_KEY}", viewer, StringComparison.Ordinal);
+        Assert.DoesNotContain("FOREIGN_PASSWORD", viewer, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task The_former_value_of_an_env_file_is_hidden()
     {

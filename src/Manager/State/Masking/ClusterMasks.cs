@@ -73,7 +73,7 @@ public sealed class ClusterMasks
 
     private ValueMask OfStacks(List<string> stacks) => stacks.Count == 0
         ? ValueMask.None
-        : masks.GetOrAdd(string.Join(' ', stacks), _ => new(stacks.SelectMany(stack => values[stack])));
+        : masks.GetOrAdd(string.Join(' ', stacks), _ => ValueMask.Combine(stacks.ToDictionary(stack => stack, stack => values[stack])));
 
     private static List<string> Find(List<KeyValuePair<string, string>> values, TaskSpec spec)
     {

@@ -5,6 +5,8 @@ using System.Text;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Orchestrator.Shared.Masking;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Json.Contracts;
 
@@ -63,8 +65,26 @@ public static class ResponseJson
     private static JsonContext CreateContext(ApiVersion version, ValueMask? mask, Func<object, JsonContract?>? redirect = null) =>
         new(ModelJson.Options, (owner, members) => Shape(owner, members, version, mask))
         {
-            Rewrite = mask is { IsEmpty: false } ? mask.Hide : null, Redirect = redirect,
+            Rewrite = mask is { IsEmpty: false } ? mask.Hide : null,
+            Redirect = mask is { DependsOnStack: true } ? value => redirect?.Invoke(value) ?? FindOfStack(value, version, mask) : redirect,
         };
+
+    /// <summary>The contract that hides an object's values by the names of its own stack; null if the mask does that already.</summary>
+    private static JsonContract? FindOfStack(object value, ApiVersion version, ValueMask mask)
+    {
+        var labels = value switch
+        {
+            Service service => service.Spec.Labels,
+            ServiceSpec spec => spec.Labels,
+            ServiceTask task => task.Spec.ContainerSpec?.Labels,
+            ContainerInspect container => container.Config.Labels,
+            ContainerSummary container => container.Labels,
+            EventMessage message => message.Actor.Attributes,
+            _ => null,
+        };
+        var own = mask.For(labels?.GetValueOrDefault(StackSpec.NamespaceLabel));
+        return ReferenceEquals(own, mask) ? null : Contract(value.GetType(), version, own);
+    }
 
     private static void Shape(Type type, List<JsonMember> members, ApiVersion version, ValueMask? mask)
     {

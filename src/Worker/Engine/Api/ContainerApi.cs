@@ -190,9 +190,10 @@ internal sealed class ContainerApi(EngineDependencies parts)
     {
         var reference = request.Argument("id");
         var query = request.LogQuery(parts.Time.GetUtcNow());
-        var tty = parts.Containers.Inspect(reference).Config.Tty;
+        var config = parts.Containers.Inspect(reference).Config;
         var records = parts.Containers.ReadLogsAsync(reference, query, request.Stop);
-        var frames = await request.LogAsync(tty ? LogFraming.Raw : LogFraming.Multiplexed, query);
+        request.MaskAs(config.Labels);
+        var frames = await request.LogAsync(config.Tty ? LogFraming.Raw : LogFraming.Multiplexed, query);
         var details = request.Flag("details");
         await frames.WriteAllAsync(
             records, (record, frame) => frame.Write(record,
