@@ -28,15 +28,23 @@ public static class ServiceProblemPlan
         var isClosed = (ulong)slots.Count(slot => slot.Newest.Status is { State: TaskState.Running, PortMismatch.IsTotal: true })
             >= Math.Min(counts.RunningTasks, MaxSlots);
         var isQueued = counts.RunningTasks > 0 && slots.All(slot => slot is { Newest.Status.State: TaskState.Pending, Failures.Count: 0 });
+
+        // A crash loop has one summary and one severity, whether its tasks run at this instant or not.
+        var running = counts.RunningTasks - Math.Min(counts.RunningTasks, (ulong)slots.Count(slot => slot.IsAboutToFail));
+        var isLoop = slots.All(slot => slot.IsAlternating);
+        var runningInLoop = isLoop ? (ulong)slots.Count(slot => slot.Newest.Status.State == TaskState.Running) : 0;
+        var hasSteadyTask = running > runningInLoop;
         var effect = service.Spec.Mode.IsJob ? (isQueued ? "queued" : "job")
-            : counts.RunningTasks == 0 ? "down"
+            : isLoop ? "restarting"
+            : running == 0 ? "down"
             : isClosed ? "closed"
-            : counts.RunningTasks < counts.DesiredTasks ? "running"
+            : running < counts.DesiredTasks ? "running"
             : "restarting";
+        var isOutage = !service.Spec.Mode.IsJob && (!hasSteadyTask || effect == "closed");
         var mayRollBack = service.PreviousSpec is not null;
         var problem = usual.Type.On(
             ProblemSubject.For(service),
-            ("error", usual.Error), (effect, effect == "running" ? counts.RunningTasks : true), ("desired", counts.DesiredTasks),
+            ("error", usual.Error), (effect, effect == "running" ? running : true), ("desired", counts.DesiredTasks),
             ("slot", usual.Slot), ("slots", slots.Count),
             ("preemptor", usual.Newest.Status.State == TaskState.Pending ? usual.Newest.PreemptedBy : null),
             ("together", usual.Error.Contains(ReplicaSharing.Advice, StringComparison.Ordinal)), // a volume keeps them from other nodes
@@ -48,9 +56,7 @@ public static class ServiceProblemPlan
             ("updated", mayRollBack && update?.State == UpdateState.Completed));
         return problem with
         {
-            Severity = problem.Severity == ProblemSeverity.Warning && effect is "down" or "closed"
-                ? ProblemSeverity.Critical
-                : problem.Severity,
+            Severity = problem.Severity == ProblemSeverity.Warning && isOutage ? ProblemSeverity.Critical : problem.Severity,
             Since = slots.Min(slot => StreakOf(slot)?.Since is { } first && first < slot.Since ? first : slot.Since),
             Tasks = [.. slots.Select(slot => slot.Newest.Id)],
             IsConfidential = usual.Failures.Append(usual.Newest).Any(Confidential.IsErrorOf),

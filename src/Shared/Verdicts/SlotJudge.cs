@@ -9,7 +9,14 @@ namespace Orchestrator.Shared.Verdicts;
 /// <param name="Since">The start of the newest task's wait, or the time of the last failure.</param>
 /// <param name="Failures">The failed tasks of the newest task's spec, the last one first.</param>
 public sealed record SlotFailure(
-    ProblemType Type, string Error, string Slot, ServiceTask Newest, DateTimeOffset Since, IReadOnlyList<ServiceTask> Failures);
+    ProblemType Type, string Error, string Slot, ServiceTask Newest, DateTimeOffset Since, IReadOnlyList<ServiceTask> Failures)
+{
+    /// <summary>Its tasks work for a while and then fail, within minutes of each other. Another one follows.</summary>
+    public bool IsAlternating { get; init; }
+
+    /// <summary>The newest task runs, but has not yet outlived the moment in which all before it have failed.</summary>
+    public bool IsAboutToFail { get; init; }
+}
 
 /// <summary>
 /// Decides whether one slot fails. It remembers what the state forgets: failed tasks, which a short task history deletes before they add up
@@ -17,8 +24,10 @@ public sealed record SlotFailure(
 /// </summary>
 public sealed class SlotJudge(string slot)
 {
-
     private const int MaxFailures = 10;
+
+    /// <summary>A program that ends sooner has failed at its start, and has served nobody.</summary>
+    private static readonly TimeSpan StartTime = TimeSpan.FromSeconds(3);
 
     private List<ServiceTask> failures = [];
     private SlotFailure? wait;
@@ -67,7 +76,7 @@ public sealed class SlotJudge(string slot)
 
         // A newest task that has ended without a failure was stopped on purpose, or has done its work.
         var hasFailed = !newest.Status.State.IsTerminal() || failures.Exists(t => t.Id == newest.Id);
-        return hasFailed && failures.Count > 0 ? DescribeFailures(newest) : null;
+        return hasFailed && failures.Count > 0 ? DescribeFailures(newest, now) : null;
     }
 
     /// <summary>The time for which the failing check is expected to fail.</summary>
@@ -79,13 +88,23 @@ public sealed class SlotJudge(string slot)
     private static bool HasTurnedUnhealthy(ServiceTask failed) =>
         failed.RunningSince is not null && CauseOf(failed.Status) == TaskUnhealthy;
 
-    private SlotFailure DescribeFailures(ServiceTask newest) =>
-        new(CauseOf(failures[0].Status), TaskFaults.FailureReason(failures[0]), slot, newest, failures[0].Status.Timestamp, failures);
+    private SlotFailure DescribeFailures(ServiceTask newest, DateTimeOffset now)
+    {
+        var last = failures[0].Status;
+        var haveWorked = failures.Take(2).Any(failed => failed.Status.RanFor >= StartTime);
+        var isFrequent = failures is [_, var before, ..] && last.Timestamp - before.Status.Timestamp < FailureStreak.Window;
+        var goesOn = newest.Status.GivenUp is null;
+        var isYoung = newest.Status.State == TaskState.Running && now - newest.RunningSince < StartTime;
+        return new(CauseOf(last), TaskFaults.FailureReason(failures[0]), slot, newest, last.Timestamp, failures)
+        {
+            IsAlternating = haveWorked && isFrequent && goesOn, IsAboutToFail = !haveWorked && isYoung,
+        };
+    }
 
     private SlotFailure? FindCrashLoop(ServiceTask running, DateTimeOffset now) =>
         Recurrence.FindInterval(failures.ConvertAll(t => t.Status.Timestamp)) is { } interval
         && now - (running.RunningSince ?? running.Status.Timestamp) < Recurrence.QuietTime(interval)
-            ? DescribeFailures(running)
+            ? DescribeFailures(running, now)
             : null;
 
     /// <summary>Each kill is reported at once, and little else changes a task that runs.</summary>

@@ -22,7 +22,10 @@ export function serviceState(service, problem) {
     if (idle)
         return idle;
     if (problem) {
-        const [word, tone] = problem.Severity === 'critical' ? [running === 0 ? 'Down' : 'Failing', 'fails']
+        // The count changes with each attempt of a crash loop, and its problem does not.
+        const { down, restarting } = problem.Arguments ?? {};
+        const isDown = down || (running === 0 && !restarting);
+        const [word, tone] = problem.Severity === 'critical' ? [isDown ? 'Down' : 'Failing', 'fails']
             : [problem.Code === 'UpdateFailed' ? 'Update stopped' : isJob(service) || running === 0 ? 'Failing' : 'Degraded', 'waits'];
         return { word, tone: problem.SilencedUntil ? 'ended' : tone };
     }
