@@ -32,14 +32,14 @@ internal static class NodeProblems
         List<ClusterProblem> problems = FindQuorum(state, view) is { } quorum ? [quorum] : [];
         if (view.Leader is null)
             unknown.Add($"{ProblemSubject.Cluster}/{QuorumAtRisk.Aspect}");
-        var silent = index.Managers.Values.Where(node => FindAbsence(node, view, now) is not null)
-            .Select(node => node.DataPathAddr ?? node.Status.Addr).ToList();
+        var silent = nodes.Where(node => FindAbsence(node, view, now) is not null)
+            .Select(node => node.DataPathAddr ?? node.Status.Addr).ToHashSet(StringComparer.Ordinal);
         foreach (var node in nodes)
         {
             if (FindAbsence(node, view, now) is { } absence)
                 problems.Add(SilenceCauses.AddToAbsence(absence, state, view, node, now));
             var conditions = node.Status.Conditions.Where(condition => !PortProblems.IsAboutToEnd(state, node, condition))
-                .Where(condition => !SharedFolderProblems.IsServerAway(state, condition) && !IsToldByAbsence(condition, view, silent))
+                .Where(condition => !SharedFolderProblems.IsServerAway(state, condition) && !IsToldByAbsence(condition, silent))
                 .Select(condition => WithDiskUsers(node, From(ProblemSubject.For(node), condition)))
                 .Select(problem => WithMove(state, node, WithPromotion(state, node, problem)));
             if (node.Status.State == NodeState.Down)
@@ -97,10 +97,10 @@ internal static class NodeProblems
             or ConditionTypes.CertificateStale or ConditionTypes.ManagerUnreachable)
         .Select(condition => From(new(ProblemSubject.Node, view.Self.Value, VolumeReasons.Hostname(state, view.Self)), condition));
 
-    /// <summary>Without a leader, no node is marked down, so the others go on probing the tunnels to the managers that are lost.</summary>
-    /// <param name="silent">The addresses of those managers.</param>
-    private static bool IsToldByAbsence(NodeCondition condition, ManagersView view, List<string?> silent) =>
-        view.Leader is null && condition.Type == ConditionTypes.TunnelDown && silent.Contains(condition.Subject);
+    /// <summary>The nodes probe the tunnel to a lost node until a leader has marked it down, and until they have heard of that.</summary>
+    /// <param name="silent">The addresses of the nodes that are away.</param>
+    private static bool IsToldByAbsence(NodeCondition condition, HashSet<string?> silent) =>
+        condition.Type == ConditionTypes.TunnelDown && silent.Contains(condition.Subject);
 
     private static ClusterProblem? FindAbsence(Node node, ManagersView view, DateTimeOffset now) => node switch
     {

@@ -172,6 +172,19 @@ public sealed class CauseTests
     }
 
     [Fact]
+    public void No_tunnel_is_blamed_for_a_node_that_is_down()
+    {
+        var scene = CloseTunnels("1>3 2>3 1>2");
+        scene.Do(new RegisterNode(new("node-3"), Scene.NodeOf(3).Description!, "10.0.0.3") { At = scene.Scene.Now });
+        scene.Lose(new("node-3"));
+        scene.RunFor(100);
+
+        Assert.Equal(
+            [("NodeDown", null), ("TunnelDown", "10.0.0.2")],
+            scene.Node.Problems.Report().Problems.Select(problem => (problem.Code, problem.Argument("part"))).Order());
+    }
+
+    [Fact]
     public void A_fault_of_one_hosts_own_tunnels_stands_alone()
     {
         var scene = CloseTunnels("1>2 2>1");
