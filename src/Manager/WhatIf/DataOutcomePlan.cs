@@ -43,17 +43,19 @@ internal static class DataOutcomePlan
         if (volume.NodePath is not null)
         {
             var away = new WhatIfFinding(
-                withoutData, $"{volume.Title} would be unavailable without {from}: it has no standby copy and no backup");
+                withoutData, $"{volume.Title} would be unavailable: only {from} has it, with no standby copy and no backup");
             return run.Scenario.Lost.Contains(volume.Primary) ? new(null, away with { Service = user?.Spec.Name }) : null;
         }
 
         if (after.Primary == volume.Primary)
         {
             var backup = volume.Status.Backup?.SnapshotTime;
-            var copies = run.Quorum.Holds ? "no standby copy could take over" : "no standby copy takes over without a quorum";
+            var copies = run.Quorum.Holds
+                ? $"no standby copy could take over from {from}"
+                : $"no standby copy takes over from {from} without a quorum";
             var saved = backup is { } at ? $"its last backup is {Age(run, at)}" : "it has no backup";
             return run.Scenario.Lost.Contains(volume.Primary)
-                ? Outcome(WhatIfVolumeOutcome.Away, withoutData, backup, $"would be unavailable without {from}: {copies}, and {saved}")
+                ? Outcome(WhatIfVolumeOutcome.Away, withoutData, backup, $"would be unavailable: {copies}, and {saved}")
                 : null;
         }
 

@@ -82,7 +82,7 @@ public sealed class WhatIfTests
     }
 
     [Theory]
-    [InlineData(VolumeLabels.Data, "follow", WhatIfVolumeOutcome.Away, WhatIfVerdict.Fails, "would be unavailable without host-1")]
+    [InlineData(VolumeLabels.Data, "follow", WhatIfVolumeOutcome.Away, WhatIfVerdict.Fails, "no standby copy could take over from host-1")]
     [InlineData(VolumeLabels.Copies, "1", WhatIfVolumeOutcome.Failover, WhatIfVerdict.Survives, "later writes would be lost")]
     [InlineData(VolumeLabels.Data, "local", WhatIfVolumeOutcome.Left, WhatIfVerdict.Survives, "without the data")]
     public async Task The_data_of_a_lost_node_follows_its_setting(
