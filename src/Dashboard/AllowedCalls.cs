@@ -50,6 +50,7 @@ internal static class AllowedCalls
         "POST /api/containers/{id}/exec", "POST /api/exec/{id}/resize",
         "PUT /api/orch/stacks/{name}", "DELETE /api/orch/stacks/{name}", "POST /api/orch/stacks/{name}/env",
         "POST /api/orch/stacks/{name}/start",
+        "GET /api/orch/whoami/scope", "PUT /api/orch/configs/{id}/data",
         "GET /api/orch/users", "POST /api/orch/users/create", "POST /api/orch/users/{name}/update", "POST /api/orch/users/{name}/rotate",
         "DELETE /api/orch/users/{name}",
         "POST /api/networks/create", "DELETE /api/networks/{id}",

@@ -176,11 +176,11 @@ public sealed class DashboardServer : IAsyncDisposable
         await request.ReplyAsync(StatusCodes.Status204NoContent);
     }
 
-    /// <summary>Pages hide what the role cannot do.</summary>
+    /// <summary>Pages hide what the role cannot do. They ask again and again, because an admin can change the role.</summary>
     private async Task SessionAsync(ApiRequest request)
     {
         var token = authenticator.FindSession(cookies.Read(request.Http))?.Token;
-        var user = (token is null ? self : await daemon.IdentifyAsync(request.Stop))
+        var user = await daemon.IdentifyAsync(request.Stop) ?? (token is null ? self : null)
             ?? throw new ApiException(StatusCodes.Status401Unauthorized, "log in first: reload this page");
         request.Http.Response.ContentType = "application/json";
         await using var json = new Utf8JsonWriter(request.Http.Response.BodyWriter);
@@ -194,6 +194,10 @@ public sealed class DashboardServer : IAsyncDisposable
         json.WriteStartArray("Stacks");
         foreach (var stack in user.Stacks)
             json.WriteStringValue(stack);
+        json.WriteEndArray();
+        json.WriteStartArray("Permissions");
+        foreach (var permission in Enum.GetValues<Permission>().Where(permission => ApiUser.Has(user.Role, permission)))
+            json.WriteStringValue(permission.ToString());
         json.WriteEndArray();
         json.WriteEndObject();
     }

@@ -93,6 +93,7 @@ internal static class ResponseList
         ["POST /orch/users/{name}/rotate"] = typeof(UserCredentials),
         ["GET /orch/whoami"] = typeof(UserSpec),
         ["GET /orch/whoami/quota"] = typeof(QuotaUse),
+        ["GET /orch/whoami/scope"] = typeof(UserScope),
         ["GET /orch/whoami/registry-token"] = typeof(RegistryTokenReply),
         ["GET /orch/volumes"] = typeof(IReadOnlyList<VolumeOverview>),
         ["GET /orch/volumes/{name}"] = typeof(VolumeOverview),

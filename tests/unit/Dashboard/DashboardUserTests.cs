@@ -28,6 +28,16 @@ public sealed class DashboardUserTests
     }
 
     [Fact]
+    public async Task A_session_names_the_permissions_of_its_role()
+    {
+        await using var server = await StartAsync();
+        using var user = await LogInAsync(server, Token, HttpStatusCode.NoContent);
+
+        Assert.Contains(
+            "[\"Basic\",\"ReadStack\",\"ReadCluster\"]", await GetAsync(user, "own/session"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_removed_user_gets_the_login_page_and_cannot_log_in()
     {
         await using var server = await StartAsync();

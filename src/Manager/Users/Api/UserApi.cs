@@ -23,6 +23,8 @@ internal sealed class UserApi(ISwarmNode node, ClusterAccess access)
         routes.Map("GET", "/orch/whoami/registry-token", Permission.Build, ShowRegistryTokenAsync);
         routes.Map("GET", "/orch/whoami/quota", Permission.Basic, request => request.ReplyAsync(
             CountUse(access.State.Users.GetValueOrDefault(request.User?.User.Id ?? "")) ?? new()));
+        routes.Map("GET", "/orch/whoami/scope", Permission.Deploy, request => request.ReplyAsync(
+            request.Deployer is { } deployer ? UserScopePlan.Describe(access.State, deployer.Spec) : new()));
         routes.Map("GET", "/orch/users", Permission.Admin, request => request.ReplyAsync<IReadOnlyList<ClusterUser>>(
             [.. access.State.Users.Values.Select(Show).OrderBy(user => user.Spec.Name, StringComparer.Ordinal)]));
         routes.Map("POST", "/orch/users/create", Permission.Admin, CreateAsync);

@@ -41,6 +41,7 @@ namespace Orchestrator.Shared.Model.Json;
     typeof(ImageSearchResponse), typeof(ManifestList), typeof(ListedManifest), typeof(VersionReply), typeof(InfoReply),
     typeof(EventMessage), typeof(Dictionary<string, Dictionary<string, bool>>), typeof(Dictionary<string, IReadOnlyList<string>>),
     typeof(IReadOnlyList<string>), typeof(IReadOnlyList<Ulimit>), typeof(Dictionary<string, string>), typeof(string),
+    typeof(Users.UserScope),
     typeof(Quotas.QuotaUse), typeof(Oidc.LoginRequest), typeof(Oidc.LoginStart), typeof(Oidc.LoginGrant), typeof(Oidc.LoginResult),
     typeof(IReadOnlyList<Users.ClusterUser>), typeof(Alerts.AlertOverview), typeof(Problems.ProblemOverview),
     typeof(Problems.ProblemRequest), typeof(Protocol.OneOffRequest), typeof(Protocol.OneOffOrder), typeof(Protocol.ForwardOrder),
