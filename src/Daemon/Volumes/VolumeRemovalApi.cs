@@ -89,7 +89,11 @@ internal sealed class VolumeRemovalApi(
         if (node.Manager is not { } manager || engines() is not { } proxy)
             throw new ApiException(503, node.NoManagerReason);
         if (!request.Flag("force") && cluster.FindProtectedStack(holder.Id, name) is { } stack)
-            throw new ApiException(409, $"remove {name}: volume is in use by the protected stack {stack}: add --force to delete its data");
+        {
+            throw ApiException.NeedsForce(
+                409, $"remove {name}: volume is in use by the protected stack {stack}", "Add --force to delete its data");
+        }
+
         request.BeginChange();
         try
         {

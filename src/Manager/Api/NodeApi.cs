@@ -105,7 +105,7 @@ internal sealed class NodeApi(ClusterAccess access)
     private void RequireOtherCopies(Node node)
     {
         const string Remedy = "Bring the node back, or use \"--force\" to continue without that data";
-        if (OnlyCopyText.Describe(OnlyCopies.DroppedBy(access.State, node.Id, new(DataAct.Remove)), Remedy) is { } reason)
-            throw new ApiException(409, reason, [new("force", reason)]);
+        if (OnlyCopyText.DescribeLoss(OnlyCopies.DroppedBy(access.State, node.Id, new(DataAct.Remove))) is { } loss)
+            throw ApiException.NeedsForce(409, loss, Remedy);
     }
 }

@@ -11,4 +11,10 @@ public sealed class ApiException(int status, string message, IReadOnlyList<Probl
 
     /// <summary>Every problem found; empty when the message says it all.</summary>
     public IReadOnlyList<Problem> Problems { get; } = problems ?? [];
+
+    /// <summary>
+    /// A refusal that the parameter <c>force</c> overrides. The flag's sentence is a separate problem, which a form replaces.
+    /// </summary>
+    public static ApiException NeedsForce(int status, string reason, string remedy) =>
+        new(status, $"{reason}. {remedy}", [new("", reason), new("force", remedy)]);
 }

@@ -13,7 +13,10 @@ public static class OnlyCopyText
 
     /// <summary>Null: the act drops nothing.</summary>
     /// <param name="remedy">A sentence that says what to do.</param>
-    public static string? Describe(OnlyCopyList dropped, string remedy)
+    public static string? Describe(OnlyCopyList dropped, string remedy) => DescribeLoss(dropped) is { } loss ? $"{loss}. {remedy}" : null;
+
+    /// <summary>The same without a remedy.</summary>
+    internal static string? DescribeLoss(OnlyCopyList dropped)
     {
         var isPath = dropped.Volumes.ToLookup(name => name.StartsWith('/'));
         var isFiles = dropped.Images.ToLookup(name => name.StartsWith(FilesPrefix, StringComparison.Ordinal));
@@ -23,7 +26,7 @@ public static class OnlyCopyText
             Name("files of stack", [.. isFiles[true].Select(name => name[FilesPrefix.Length..])]),
         ];
         return kinds.OfType<string>().ToList() is [_, ..] parts
-            ? $"the node has the only up-to-date copy of {string.Join(" and of ", parts)}. {remedy}"
+            ? $"the node has the only up-to-date copy of {string.Join(" and of ", parts)}"
             : null;
     }
 
