@@ -4,14 +4,14 @@
 //   1. Write pages/NAME.js. It exports `title` and `open(view)`. `open` calls view.show(draw) once: `draw` returns what the page shows now,
 //      made with h() from lib/view.js, and is called again after every change of the cluster and after view.refresh().
 //   2. Add it to `pages` below, with its address. A part like :id is in view.params. Its module is loaded when somebody opens it.
-//   3. If people look for it in the menu, add it to `menu` in parts/frame.js.
+//   3. If people look for it in the menu, add it to `groups` in lib/menu.js.
 //   4. Call the Engine API through lib/api.js. The server passes on only the calls in src/Dashboard/AllowedCalls.cs.
 //
 // Nodes, services and tasks are in lib/live.js, and routes, volumes and problems in lib/status.js. A page asks for anything else with
 // poll() of lib/poll.js or followed() of lib/events.js. parts/ draws what pages share, and actions/ has the dialogs that make changes.
 import { changed, follow, live, onChange } from './lib/live.js';
 import { go } from './lib/navigation.js';
-import { loadSession, session } from './lib/session.js';
+import { describeRights, loadSession, session } from './lib/session.js';
 import { h } from './lib/view.js';
 import { drawFrame, drawTitle } from './parts/frame.js';
 
@@ -46,13 +46,17 @@ const pages = {
 let current = { draw: () => null };
 let leave = new AbortController();
 
+/** Those with which the open page has asked for its data. */
+let rights;
+
 async function enter() {
     const path = location.pathname.replace(/(.)\/$/, '$1');
-    if (path === current.view?.path) {
+    if (path === current.view?.path && rights === describeRights()) {
         current.view.query = new URLSearchParams(location.search); // another part of the same page
         changed();
         return;
     }
+    rights = describeRights();
     leave.abort();
     leave = new AbortController();
     const { signal } = leave;
@@ -107,6 +111,7 @@ if (new URLSearchParams(location.search).has('key'))
 onChange(() => drawFrame(current));
 // The session has ended, so the server responds with the login page. A page that never had access would only be loaded again and again.
 onChange(() => live.status === 401 && live.isKnown && session.hasLogin && location.reload());
+onChange(() => rights && rights !== describeRights() && enter());
 setInterval(() => document.hidden && drawTitle(current), hiddenTitleInterval);
 follow();
-loadSession().finally(enter); // pages ask only for what the role may read
+loadSession().then(enter); // pages ask only for what the role may read

@@ -7,6 +7,7 @@ import { nodeName } from '../lib/tasks.js';
 import { h } from '../lib/view.js';
 import { act, ask, field } from '../parts/dialog.js';
 import { prediction } from '../parts/prediction.js';
+import { needsForce, override } from './override.js';
 
 /** A manager leaves the Raft membership a moment after its demotion, and cannot be removed before. */
 const demotionPolls = 50;
@@ -39,14 +40,12 @@ export const addLabel = node => ask({
 export function removeNode(node) {
     const name = nodeName(node.ID);
     const removal = force => force ? `orch node rm --force ${quote(name)}` : `orch node rm ${quote(name)}`;
+    const discard = override('Discard data that exists only on this node', { isShown: true });
     ask({
         title: `Remove ${name} from the cluster?`, name, action: 'Remove', done: `${name} was removed`,
         text: ['Do this only if the node is permanently gone. It can only rejoin as a new node.',
             node.ManagerStatus && ' It is a manager, so it is demoted first.'],
-        fields: () => [
-            prediction({ lose: node.ID }),
-            h('label.option', h('input', { type: 'checkbox', name: 'force' }), 'Discard data that exists only on this node'),
-        ],
+        fields: () => [prediction({ lose: node.ID }), discard.field()],
         same: ({ force }) => node.ManagerStatus ? `orch node demote ${quote(name)}`.concat(' && ', removal(force)) : removal(force),
         run: async ({ force }) => {
             // The manager checks this only after the role, and not at all with force.
@@ -55,11 +54,11 @@ export function removeNode(node) {
             const send = () => remove(`/nodes/${node.ID}`, { query: { force } });
             // A refusal because of data comes first, so a manager that has to stay is not demoted.
             await send().catch(async refusal => {
-                if (!node.ManagerStatus || refusal.status !== 409 || refusal.problems.some(problem => problem.Where === 'force'))
+                if (!node.ManagerStatus || refusal.status !== 409 || needsForce(refusal))
                     throw refusal;
                 await demote(node);
                 await send();
-            });
+            }).catch(discard.explain);
             if (location.pathname === nodePath(node.ID))
                 go('/nodes');
         },
@@ -72,8 +71,17 @@ async function demote(node) {
         await new Promise(resolve => setTimeout(resolve, demotionPollInterval));
 }
 
-export const backUpCluster = () => ask({
-    title: 'Back up the cluster now?',
-    text: 'This backs up the cluster’s services, secrets and settings. Volumes are backed up separately.',
-    action: 'Back up', same: 'orch swarm backup', done: 'Cluster backup completed', run: () => post('/orch/swarm/snapshots'),
-});
+export function backUpCluster() {
+    let hasFailed = false;
+    ask({
+        title: 'Back up the cluster now?', action: 'Back up', done: 'Cluster backup completed',
+        text: 'This backs up the cluster’s services, secrets and settings. Volumes are backed up separately.',
+        fields: () => hasFailed && h('label.option', { key: 'init' }, h('input', { type: 'checkbox', name: 'init' }),
+            'If the repository has vanished, start a new one without its snapshots'),
+        same: ({ init }) => init ? 'orch swarm backup --init' : 'orch swarm backup',
+        run: ({ init }) => post('/orch/swarm/snapshots', undefined, { query: { init } }).catch(failure => {
+            hasFailed = true;
+            throw failure;
+        }),
+    });
+}

@@ -65,11 +65,14 @@ export const runNow = ({ ID: id, Spec: { Name: name } }) => ask({
     same: `orch service run ${quote(name)}`, done: `A run of ${name} is queued`, run: () => post(`/orch/services/${id}/run`),
 });
 
-export const removeService = ({ ID: id, Spec: { Name: name } }) => ask({
-    title: `Remove ${name}?`, text: 'The service’s tasks stop, and their logs are deleted. Volumes are kept.', action: 'Remove', name,
-    same: `orch service rm ${quote(name)}`, done: `${name} was removed`,
-    run: async () => {
-        await remove(`/services/${id}`);
-        go('/services');
-    },
-});
+export function removeService({ ID: id, Spec: { Name: name } }) {
+    const consent = consenting();
+    ask({
+        title: `Remove ${name}?`, text: 'The service’s tasks stop, and their logs are deleted. Volumes are kept.', action: 'Remove', name,
+        same: `orch service rm ${quote(name)}`, done: `${name} was removed`,
+        run: async () => {
+            await consent(query => remove(`/services/${id}`, { query }));
+            go('/services');
+        },
+    });
+}

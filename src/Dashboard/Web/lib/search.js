@@ -1,7 +1,9 @@
 // Finds everything in the cluster by a part of its name.
 import { get } from './api.js';
 import { live } from './live.js';
+import { isOffered, menu, menuPath } from './menu.js';
 import { routePath, volumePath } from './paths.js';
+import { mayDeployAny } from './session.js';
 import { stacks } from './stacks.js';
 import { isListed } from './storage.js';
 import { nodeName, slotsOf, taskName } from './tasks.js';
@@ -9,10 +11,9 @@ import { image } from './words.js';
 
 const mostFound = 30;
 
-const pages = [
-    ['Overview', '/'], ['Deploy a new stack', '/deploy'],
-    ...['Stacks', 'Services', 'Routes', 'Changes', 'Nodes', 'Volumes', 'Networks', 'Images', 'Containers', 'Secrets', 'Configs']
-        .map(name => [name, `/${name.toLowerCase()}`]),
+const pages = () => [
+    ...menu().flatMap(([, names]) => names).map(name => [name, menuPath(name)]),
+    ...mayDeployAny() ? [['Deploy a new stack', '/deploy']] : [],
 ];
 
 /** What the watch does not bring: asked for when somebody begins to search. A list that cannot be read is left out. */
@@ -21,7 +22,8 @@ export async function readOthers(signal) {
         all => [...new Set(names(all))].filter(Boolean).map(name => ({ kind, name, href: page(name), also: '' })), () => []);
     return (await Promise.all([
         ask('/networks', 'network', () => '/networks', all => all.map(one => one.Name)),
-        ask('/images/json', 'image', () => '/images', all => all.flatMap(one => one.RepoTags ?? [])),
+        isOffered('Images') ? ask('/images/json', 'image', () => '/images', all => all.flatMap(one => one.RepoTags ?? [])) : [],
+        isOffered('Users') ? ask('/orch/users', 'user', () => '/users', all => all.map(one => one.Spec.Name)) : [],
         ask('/volumes', 'volume', volumePath, all => (all.Volumes ?? []).map(one => one.Name)),
         ask('/orch/volumes', 'volume', volumePath, all => all.filter(one => isListed(one.Volume)).map(one => one.Volume.Name)),
         ask('/orch/routes', 'route', routePath, all => all.map(one => one.Route.Host)),
@@ -31,7 +33,7 @@ export async function readOthers(signal) {
 }
 
 function* everything(others) {
-    for (const [name, href] of pages)
+    for (const [name, href] of pages())
         yield { kind: 'page', name, href, also: '' };
     for (const name of stacks().keys())
         yield { kind: 'stack', name, href: `/stacks/${encodeURIComponent(name)}`, also: '' };

@@ -1,27 +1,33 @@
-// The settings of "orch dashboard", and what the user may do. The pages only hide what the daemon would refuse.
+// The settings of "orch dashboard", and what the user may do now. The daemon reports both, and the pages only hide what it would refuse.
 import { get, open } from './api.js';
 import { changed } from './live.js';
-import { poll } from './poll.js';
+import { poll, refreshPolls } from './poll.js';
 import { stackOf } from './stacks.js';
 
-/** Nothing is offered before the role is known. */
-export const session = { daemon: '', release: '', readOnly: false, hasLogin: false, user: '', role: null, stacks: [] };
+const interval = 5_000;
 
-const isPattern = own => own.endsWith('*');
+/** Nothing is offered before the role is known. `permissions` are those of docs/reference/permissions.md. */
+export const session = { daemon: '', release: '', readOnly: false, hasLogin: false, user: '', role: null, stacks: [], permissions: [] };
 
-/** A stack that matches a deployer's pattern may be one that it only views. Only the cluster knows that. */
-let summaries;
+const has = permission => session.permissions.includes(permission);
 
-export async function loadSession() {
+/** A text that changes when an admin gives the user another role or other stacks. */
+export const describeRights = () => JSON.stringify([session.role, session.stacks]);
+
+async function read() {
     const own = await (await open('GET', '/own/session')).json();
+    const before = session.role && describeRights();
     Object.assign(session, {
-        daemon: own.Daemon, release: own.Release, readOnly: own.ReadOnly, hasLogin: own.HasLogin, user: own.User, role: own.Role ?? 'admin',
-        stacks: own.Stacks ?? [],
+        daemon: own.Daemon, release: own.Release, readOnly: own.ReadOnly, hasLogin: own.HasLogin, user: own.User, role: own.Role,
+        stacks: own.Stacks, permissions: own.Permissions,
     });
-    if (session.stacks.some(isPattern))
-        summaries ??= poll(() => get('/orch/stacks'), { every: 10_000 });
+    if (before && before !== describeRights())
+        refreshPolls();
     changed();
 }
+
+/** Resolves after the first attempt, and follows the user's rights from then on. */
+export const loadSession = () => new Promise(resolve => poll(() => read().finally(resolve), { every: interval }));
 
 export async function logOut() {
     await open('POST', '/logout');
@@ -29,22 +35,36 @@ export async function logOut() {
 }
 
 /** What spans all stacks: the audit trail, the nodes' disks and usage, and the requests of routes. */
-export const mayReadCluster = () => session.role === 'admin' || session.role === 'viewer';
+export const mayReadCluster = () => has('ReadCluster');
 
 /** The daemon hides confidential values, such as the data of configs. */
 export const isRedacted = () => session.readOnly || session.role === 'viewer';
 
 /** Nodes, hosts' containers, images and all that belongs to no stack. */
-export const mayAdminister = () => !session.readOnly && session.role === 'admin';
+export const mayAdminister = () => !session.readOnly && has('Admin');
 
-const isViewOnly = stack => summaries?.value?.some(one => one.Name === stack && one.IsViewOnly);
+export const mayDeployAny = () => !session.readOnly && has('Deploy');
 
-const hasStack = stack =>
-    session.stacks.some(own => isPattern(own) ? stack?.startsWith(own.slice(0, -1)) && !isViewOnly(stack) : own === stack);
+const isDeployer = () => mayDeployAny() && !mayAdminister();
+
+/** The objects that a deployer may change, as src/Shared/Model/Users/UserScope.cs describes them. */
+const scope = poll(() => get('/orch/whoami/scope'), { every: interval, isWanted: isDeployer });
+
+const scopeHas = (list, item) => isDeployer() && Boolean(scope.value?.[list]?.includes(item));
+
+/** The stacks of a deployer. */
+export const ownStacks = () => isDeployer() ? scope.value?.Stacks ?? session.stacks : [];
 
 /** The objects of a stack. */
-export const mayDeploy = stack => mayAdminister() || (!session.readOnly && session.role === 'deployer' && hasStack(stack));
+export const mayDeploy = stack => mayAdminister() || ownStacks().includes(stack);
 
-export const mayDeployAny = () => !session.readOnly && (session.role === 'admin' || session.role === 'deployer');
+export const mayRemove = service => mayDeploy(stackOf(service?.Spec.Labels));
 
-export const mayChange = service => mayDeploy(stackOf(service?.Spec.Labels));
+/** Updates a service, and enters its containers. */
+export const mayChange = service => mayRemove(service) && !scopeHas('RestrictedServices', service?.ID);
+
+/** Replaces a secret or a config. */
+export const mayReplace = payload => mayDeploy(stackOf(payload.Spec.Labels)) && !scopeHas('RestrictedSecrets', payload.ID);
+
+/** Backs a volume up, lists its snapshots, and restores it. */
+export const mayChangeVolume = name => mayAdminister() || scopeHas('Volumes', name);

@@ -18,9 +18,9 @@ export async function readStorage(signal) {
     };
 }
 
-/** The other nodes of the cluster: [{ id, node, images, volumes, problem }]. Each is asked, so this is not for every change. */
-export const readOtherNodes = async (here, signal) =>
-    (await get('/orch/storage', { signal })).filter(node => node.NodeID !== here).map(node => ({
+/** The other nodes of the cluster: [{ id, node, images, volumes, problem }]. With `volume`, as GET /orch/storage has it, only volumes. */
+export const readOtherNodes = async (here, signal, volume) =>
+    (await get('/orch/storage', { signal, query: { volume } })).filter(node => node.NodeID !== here).map(node => ({
     id: node.NodeID, node: node.Hostname, problem: node.Problem, images: node.Usage?.Images ?? [],
     volumes: (node.Usage?.Volumes ?? []).map(volume => ({ ...volume, size: volume.UsageData?.Size ?? -1 })),
 })).sort((a, b) => a.node.localeCompare(b.node, 'en', { numeric: true }));

@@ -20,7 +20,13 @@ export function open(view) {
     const { id } = view.params;
     const path = `/containers/${encodeURIComponent(id)}`;
     let container = null;
-    followed(view, ['container'], async () => container = await get(`${path}/json`, { signal: view.signal }));
+    followed(view, ['container'], async () => {
+        container = await get(`${path}/json`, { signal: view.signal }).catch(failure => {
+            if (failure.status === 404)
+                container = null;
+            throw failure;
+        });
+    });
     const parts = inside(view, id, outputLog(`${path}/logs`, id));
     view.show(() => {
         if (!container)

@@ -105,7 +105,9 @@ function removeImage(image) {
     const reference = hasSeveralTags ? image.Id : nameOf(image).split('/').map(encodeURIComponent).join('/');
     ask({
         title: `Remove the image ${nameOf(image)}?`, text: `No container on this node uses it. This frees ${size(ownSize(image))}.`,
-        name: nameOf(image), action: 'Remove', same: `orch image rm ${quote(nameOf(image))}`,
+        name: nameOf(image), action: 'Remove',
+        same: hasSeveralTags ? `orch image rm --force ${quote(short(image.Id.replace('sha256:', '')))}`
+            : `orch image rm ${quote(nameOf(image))}`,
         done: `The image ${nameOf(image)} was removed`,
         run: () => remove(`/images/${reference}`, { query: { force: hasSeveralTags ? 1 : null } }),
     });

@@ -3,9 +3,10 @@ import { get, remove } from '../lib/api.js';
 import { followed } from '../lib/events.js';
 import { live } from '../lib/live.js';
 import { admits, between, namesOn, networksOf, published, servicesOn } from '../lib/reach.js';
-import { mayAdminister } from '../lib/session.js';
+import { mayDeploy, mayDeployAny } from '../lib/session.js';
 import { quote } from '../lib/shell.js';
 import { isRunning } from '../lib/slots.js';
+import { stackOf } from '../lib/stacks.js';
 import { slotsOf } from '../lib/tasks.js';
 import { h } from '../lib/view.js';
 import { openOn, openTo, portAddress } from '../parts/addresses.js';
@@ -19,6 +20,8 @@ export const title = 'Networks';
 
 /** Made by every host for itself. */
 const predefined = new Set(['bridge', 'host', 'none', 'docker_gwbridge']);
+
+const isRemovable = network => mayDeploy(stackOf(network.Labels)) && !predefined.has(network.Name) && !network.Ingress;
 
 export function open(view) {
     const page = { networks: null, containers: [], from: '' };
@@ -103,8 +106,8 @@ function all(page) {
             show: network => (network.IPAM?.Config ?? []).map(config => config.Subnet).join(', '),
         },
         { name: 'Driver', by: network => network.Driver, show: network => network.Driver },
-        mayAdminister() && { name: 'Actions', isPlain: true, class: 'end',
-            show: network => !predefined.has(network.Name) && !network.Ingress && users.get(network).flat().length === 0
+        mayDeployAny() && { name: 'Actions', isPlain: true, class: 'end',
+            show: network => isRemovable(network) && users.get(network).flat().length === 0
             && h('button.risky', { 'aria-label': `Remove ${network.Name}`, onclick: () => removeNetwork(network) }, 'Remove') },
     ], { key: network => network.Id, label: 'Networks', empty: 'There are no networks.' });
 }

@@ -2,7 +2,7 @@
 import { followActivity } from '../lib/activity.js';
 import { live } from '../lib/live.js';
 import { needsPerson } from '../lib/problems.js';
-import { mayDeployAny, session } from '../lib/session.js';
+import { mayDeployAny, mayReadCluster } from '../lib/session.js';
 import { stackOf } from '../lib/stacks.js';
 import { rankOf, replicasOf } from '../lib/states.js';
 import { noLeader, problems, problemsGap, serviceStates } from '../lib/status.js';
@@ -53,7 +53,7 @@ export function open(view) {
             vitals(),
             h('div.split', { key: 'split' },
                 h('div.rows', survivalCard(survey), stackCard(stateOf, usage), nodeCard(usage)),
-                session.role !== 'deployer' && card('Recent changes', h('a', { href: '/changes' }, 'All changes'),
+                mayReadCluster() && card('Recent changes', h('a', { href: '/changes' }, 'All changes'),
                     activityList(activity, 2))),
         ];
     });

@@ -4,9 +4,9 @@ import { get, post, remove } from '../lib/api.js';
 import { followed } from '../lib/events.js';
 import { live } from '../lib/live.js';
 import { routePath, servicePath, volumePath } from '../lib/paths.js';
-import { isRedacted, mayAdminister, mayDeploy } from '../lib/session.js';
-import { quote } from '../lib/shell.js';
-import { stackOf } from '../lib/stacks.js';
+import { isRedacted, mayAdminister, mayDeploy, mayReplace, ownStacks } from '../lib/session.js';
+import { joinWords, quote } from '../lib/shell.js';
+import { stackLabel, stackOf } from '../lib/stacks.js';
 import { status } from '../lib/status.js';
 import { h } from '../lib/view.js';
 import { count, size } from '../lib/words.js';
@@ -29,6 +29,9 @@ const kinds = {
 
 export const title = view => kinds[view.path].title;
 
+/** A deployer's secrets and configs belong to one of its stacks. */
+const mayCreate = () => mayAdminister() || ownStacks().length > 0;
+
 export function open(view) {
     const kind = kinds[view.path];
     const page = { all: null, shown: '' };
@@ -36,7 +39,7 @@ export function open(view) {
     view.show(() => [
         head({
             title: kind.title, about: page.all ? `${count(page.all.length, kind.noun)}. ${kind.about}` : kind.about,
-            actions: [mayAdminister() && page.all && button(`New ${kind.noun}`, () => create(kind, view.path), 'main')],
+            actions: [mayCreate() && page.all && button(`New ${kind.noun}`, () => create(kind, view.path), 'main')],
         }),
         errorNote(view.problem),
         page.all && table(kind.member, page.all, columns(kind, view, page),
@@ -84,7 +87,7 @@ function actions(kind, view, page, one) {
         one.Spec.Data
             && h('button', { 'aria-expanded': String(isShown), onclick: toggle }, isShown ? 'Hide' : 'Show'),
         mayDeploy(stackOf(labels)) && [
-            h('button', { 'aria-label': `Replace ${name}`, onclick: () => replaceData(kind.noun, name) }, 'Replace'),
+            mayReplace(one) && h('button', { 'aria-label': `Replace ${name}`, onclick: () => replaceData(kind.noun, name) }, 'Replace'),
             usersOf(kind, one).length === 0
                 && h('button.risky', { 'aria-label': `Remove ${name}`, onclick: () => removeOne(kind, one, view.path) }, 'Remove'),
         ]);
@@ -105,6 +108,8 @@ function contentOf(one) {
 const create = (kind, path) => ask({
     title: `New ${kind.noun}`, text: `Services refer to the ${kind.noun} by name.`, action: 'Create',
     fields: () => [
+        !mayAdminister() && h('label', 'Stack, with which the name begins: STACK_NAME',
+            h('select', { name: 'stack' }, ownStacks().map(stack => h('option', { value: stack }, stack)))),
         field('Name', 'title', '', {
             required: true, pattern: '[A-Za-z0-9]([A-Za-z0-9_.\\-]*[A-Za-z0-9])?',
             title: 'Letters, digits, “.”, “_” and “-”, beginning and ending with a letter or digit',
@@ -113,9 +118,11 @@ const create = (kind, path) => ask({
             ? h('input', { name: 'data', type: 'password', required: true, autocomplete: 'off' })
             : h('textarea', { name: 'data', rows: 8, spellcheck: 'false' })),
     ],
-    same: ({ title: name = '' }) => `orch ${quote(kind.noun)} create ${quote(name || 'NAME')} FILE`,
+    same: ({ title: name, stack }) =>
+        joinWords(['orch', kind.noun, 'create', ...stack ? ['--label', `${stackLabel}=${stack}`] : [], name || 'NAME', 'FILE']),
     done: ({ title: name }) => `The ${kind.noun} ${name} was created`,
-    run: ({ title: name, data }) => post(`${path}/create`, { Name: name, Data: encodeData(data) }),
+    run: ({ title: name, data, stack }) =>
+        post(`${path}/create`, { Name: name, Data: encodeData(data), Labels: stack && { [stackLabel]: stack } }),
 });
 
 const removeOne = (kind, one, path) => ask({

@@ -35,7 +35,7 @@ export function open(view) {
             problemList(found),
             routeTable(rows, traffic),
             tabs(view, [
-                mayReadCluster() && ['log', 'Access log', () => log(accessLog(host), { range: view.query })],
+                mayReadCluster() && ['log', 'Access log', () => log(accessLog(host))],
                 ['history', 'Metrics', history],
                 ['settings', 'Certificate and options', () => h('div.columns', certificate(rows), h('div.rows', rows.map(options)))],
             ]),

@@ -4,15 +4,14 @@ import { pause, removeService, restart, runNow, scale, setImage } from '../actio
 import { get } from '../lib/api.js';
 import { live } from '../lib/live.js';
 import { outputLog } from '../lib/logsources.js';
-import { go } from '../lib/navigation.js';
-import { servicePath, stackPath, taskPath } from '../lib/paths.js';
+import { stackPath, taskPath } from '../lib/paths.js';
 import { poll } from '../lib/poll.js';
 import { allowOf, networksOf } from '../lib/reach.js';
-import { mayChange } from '../lib/session.js';
+import { mayChange, mayRemove } from '../lib/session.js';
 import { hasEnded, hasFailed, isRunning } from '../lib/slots.js';
 import { stackOf } from '../lib/stacks.js';
 import { isJob, replicasOf } from '../lib/states.js';
-import { problems, serviceStates } from '../lib/status.js';
+import { lostFolders, problems, serviceStates } from '../lib/status.js';
 import { findService, nodeName, slotsOf, taskName, withTaskNames } from '../lib/tasks.js';
 import { followUsage } from '../lib/usage.js';
 import { h } from '../lib/view.js';
@@ -25,12 +24,12 @@ import { button, card, dotted, head, nodeLink, tabs, tag } from '../parts/layout
 import { log } from '../parts/log.js';
 import { followOutdated } from '../parts/outdated.js';
 import { problemList } from '../parts/problems.js';
+import { replicaShell } from '../parts/replicashell.js';
 import { followTraffic, routeTable } from '../parts/routes.js';
 import { runCards, runLog } from '../parts/runs.js';
 import { imageOf } from '../parts/services.js';
 import { settings } from '../parts/settings.js';
 import { table } from '../parts/table.js';
-import { terminal } from '../parts/terminal.js';
 import { tally, tiles } from '../parts/tile.js';
 import { time } from '../parts/time.js';
 import { serviceCharts, usageNote } from '../parts/usage.js';
@@ -44,10 +43,12 @@ export const title = view => view.params.id;
 export function open(view) {
     const { params: { id: name }, signal } = view;
     const revealed = new Set();
-    const networks = poll(() => get('/networks', { signal }), { every: 60_000, signal });
+    const subject = () => JSON.stringify(findService(name)?.Spec.TaskTemplate.Networks);
+    const networks = poll(() => get('/networks', { signal }), { every: 60_000, signal, subject });
     const networkName = id => networks.value?.find(network => network.Id === id)?.Name ?? short(id);
     const [usage, versions] = [followUsage(view), followVersions(view, 'service', name)];
     const traffic = followTraffic(view, () => Boolean(findService(name)) && routesOf(findService(name)).length > 0);
+    const shell = replicaShell(view);
     const outdated = followOutdated(view);
     const charts = followHistory(view, () => ({ service: [name] }));
     view.show(() => {
@@ -57,16 +58,18 @@ export function open(view) {
                 parents: [['Services', '/services']], title: name, about: 'This service does not exist. It may have been removed.',
             });
         const hosts = routesOf(service).map(row => row.Route.Host);
+        const lostFolder = lostFolders().get(service.ID);
+        const isOwn = one => one.SubjectID === service.ID || one === lostFolder || (one.Kind === 'route' && hosts.includes(one.Subject));
         return [
             top(service, serviceStates()(service), outdated(service)),
-            problemList(problems().filter(one => one.SubjectID === service.ID || (one.Kind === 'route' && hosts.includes(one.Subject)))),
+            problemList(problems().filter(isOwn)),
             progress(service),
             tabs(view, [
                 ['overview', 'Overview', () => overview(service, usage, traffic, networkName)],
                 ['history', 'Metrics', charts],
                 ['logs', 'Logs', () => view.query.has('run') ? runLog(service, view.query.get('run'))
-                    : log(outputLog(`/services/${service.ID}/logs`, service.Spec.Name, { hasTasks: true }), { range: view.query })],
-                mayChange(service) && !isJob(service) && ['terminal', 'Terminal', () => shell(view, service)],
+                    : log(outputLog(`/services/${service.ID}/logs`, service.Spec.Name, { hasTasks: true }))],
+                mayChange(service) && !isJob(service) && ['terminal', 'Terminal', () => shell(service)],
                 ['versions', 'Deploys', () => versions(mayChange(service))],
                 ['settings', 'Settings', () => settings(service, { revealed, networkName })],
                 ['tasks', 'Tasks', () => history(service)],
@@ -83,12 +86,14 @@ function top(service, state, mark) {
     return head({
         parents: stack ? [['Stacks', '/stacks'], [stack, stackPath(stack)]] : [['Services', '/services']], title: name, state,
         about: dotted(imageOf(service), mark, ['updated ', time(service.UpdatedAt)], addresses([service], 2)),
-        actions: !mayChange(service) ? [] : [
-            mode.Replicated && !service.AutoscaleStatus && button('Scale', () => scale(service)),
-            button('Change image', () => setImage(service)),
-            isJob(service) ? button('Run now', () => runNow(service)) : button('Restart', () => restart(service)),
-            hasPrevious && button('Roll back', () => rollBack(service)),
-            button('Remove', () => removeService(service), 'risky'),
+        actions: [
+            mayChange(service) && [
+                mode.Replicated && !service.AutoscaleStatus && button('Scale', () => scale(service)),
+                button('Change image', () => setImage(service)),
+                isJob(service) ? button('Run now', () => runNow(service)) : button('Restart', () => restart(service)),
+                hasPrevious && button('Roll back', () => rollBack(service)),
+            ],
+            mayRemove(service) && button('Remove', () => removeService(service), 'risky'),
         ],
     });
 }
@@ -154,22 +159,6 @@ function network(service, networkName) {
         ...networksOf(service).length > 0 ? [['Who may connect', whoMayConnect(service)]] : [],
     ];
     return rows.length > 0 ? facts(rows) : h('p.empty', 'This service publishes no ports and shares no network with other services.');
-}
-
-/** The address names the task, so that the shell stays when other replicas come and go. */
-function shell(view, service) {
-    const running = slotsOf(service).map(slot => slot.task).filter(isRunning);
-    const task = live.tasks.get(view.query.get('task')) ?? running[0];
-    if (!task)
-        return h('p.empty', 'This service has no running tasks.');
-    view.query.set('task', task.ID);
-    const choose = event => go(`${servicePath(service.Spec.Name, 'terminal')}&task=${event.target.value}`);
-    return [
-        running.some(other => other !== task) && h('select.choice', { 'aria-label': 'Replica', onchange: choose },
-            [...new Set([task, ...running])].map(one =>
-                h('option', { key: one.ID, value: one.ID, selected: one === task }, `${taskName(one)} on ${nodeName(one.NodeID)}`))),
-        terminal(task.ID),
-    ];
 }
 
 const taskTone = task => hasFailed(task) ? 'fails' : isRunning(task) ? 'runs' : hasEnded(task) ? 'ended' : 'starts';

@@ -22,7 +22,9 @@ export const title = view => live.tasks.has(view.params.id) ? taskName(live.task
 
 export function open(view) {
     const { params: { id }, signal } = view;
-    const full = poll(() => get(`/tasks/${id}`, { signal }), { every: 600_000, signal }); // the watch leaves the spec out
+    let spec; // the watch leaves it out, and it never changes
+    const readSpec = async () => spec = (await get(`/tasks/${id}`, { signal })).Spec;
+    poll(readSpec, { every: 5_000, signal, isWanted: () => !spec && live.tasks.has(id) });
     const usage = followUsage(view, id);
     const parts = inside(view, id, outputLog(`/tasks/${id}/logs`, short(id)));
     view.show(() => {
@@ -31,7 +33,7 @@ export function open(view) {
             return waiting() ?? head({
                 title: 'This task no longer exists', about: 'The task’s service was removed, or the task is no longer in its task history.',
             });
-        const [{ Status: status }, service, spec] = [task, live.services.get(task.ServiceID), full.value?.Spec];
+        const [{ Status: status }, service] = [task, live.services.get(task.ServiceID)];
         const current = service && slotsOf(service).map(slot => slot.task)
             .filter(other => task.Slot ? other.Slot === task.Slot : other.NodeID === task.NodeID);
         const next = !current?.includes(task) && current?.[0];

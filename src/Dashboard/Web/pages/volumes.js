@@ -34,7 +34,7 @@ const ownedColumns = disks => [
 ];
 
 export function open(view) {
-    const found = stored(view, ['volume', 'container']);
+    const found = stored(view, ['volume', 'container'], '');
     view.show(() => {
         const { here } = found;
         const owned = (status.volumes.value ?? []).filter(row => isListed(row.Volume));
@@ -51,7 +51,7 @@ export function open(view) {
             }),
             errorNote(status.volumes.error),
             problemList(problemsOf(problems(), 'volume')),
-            [...duplicates(rows)].map(duplicateNote),
+            [...duplicates(rows, found)].map(duplicateNote),
             (owned.length > 0 || !mayReadCluster()) && card('Service volumes', null,
                 table('owned volumes', owned, ownedColumns(rows), {
                     key: row => row.Volume.Name, label: 'Service volumes', empty: 'Your services have no volumes.',

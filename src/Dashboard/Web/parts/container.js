@@ -1,6 +1,6 @@
 // The parts that the pages of a task and of a container share: usage, log, terminal and files.
 import { h } from '../lib/view.js';
-import { files } from './files.js';
+import { followFiles } from './files.js';
 import { tabs } from './layout.js';
 import { log } from './log.js';
 import { followStats } from './stats.js';
@@ -14,16 +14,19 @@ import { terminal } from './terminal.js';
  */
 export function inside(view, id, source) {
     let stats = null;
+    let shown = {};
+    const files = followFiles(view, id, () => shown.mayEnter && view.query.get('show') === 'files');
     return ({ isRunning, mayEnter, history = [] }) => {
+        shown = { isRunning, mayEnter };
         if (isRunning)
-            stats ??= followStats(view, id);
+            stats ??= followStats(view, id, () => shown.isRunning);
         const charts = [...history.length === 0 && isRunning ? stats.resources() : history, ...isRunning ? stats.network() : []];
         return [
             charts.length > 0 && h('div.charts', { key: 'charts' }, charts),
             tabs(view, [
                 ['log', 'Logs', () => log(source, { isOver: !isRunning })],
                 isRunning && mayEnter && ['terminal', 'Terminal', () => terminal(id)],
-                mayEnter && ['files', 'Files', () => files(view, id)],
+                mayEnter && ['files', 'Files', files],
             ]),
         ];
     };

@@ -1,14 +1,17 @@
 // The volumes on the disks of the nodes. `found` is the result of stored(), and a row is { volume, node }.
-import { remove } from '../lib/api.js';
+import { removeVolume } from '../actions/disk.js';
+import { live } from '../lib/live.js';
 import { volumePath } from '../lib/paths.js';
 import { mayAdminister } from '../lib/session.js';
-import { quote } from '../lib/shell.js';
 import { stackOf } from '../lib/stacks.js';
+import { isJob, replicasOf } from '../lib/states.js';
+import { status } from '../lib/status.js';
 import { usersOfVolume } from '../lib/storage.js';
 import { h } from '../lib/view.js';
+import { isHandingOver, isShared, servicesOf } from '../lib/volumes.js';
 import { count, size } from '../lib/words.js';
-import { ask } from './dialog.js';
 import { nodeLink, stackLink } from './layout.js';
+import { ownedUsers } from './owned.js';
 import { usedBy } from './storage.js';
 import { table } from './table.js';
 import { time } from './time.js';
@@ -23,23 +26,50 @@ export const originalOf = volume => isInternal(volume) ? volume.Name.split('@')[
 
 export const diskRows = ({ here, others }) => [here, ...others].flatMap(node => node.volumes.map(volume => ({ volume, node })));
 
+const recordOf = name => status.volumes.value?.find(record => record.Volume.Name === name);
+
+/** The cluster's record of the row's volume, if the row is its primary. */
+const recordOfPrimary = ({ volume, node }) => recordOf(volume.Name)?.Volume.Primary === node.id ? recordOf(volume.Name) : null;
+
+/** The names of the services whose data the row is, if all of them are stopped or scaled to zero. */
+function stoppedUsers(row) {
+    const record = recordOfPrimary(row);
+    const services = (record ? servicesOf(record) : []).map(id => live.services.get(id)).filter(Boolean);
+    const isIdle = replicasOf(services).every(number => number === 0) && !services.some(one => one.AutoscaleStatus || isJob(one));
+    return isIdle ? services.map(service => service.Spec.Name) : [];
+}
+
 /** The rows by name of those local volumes that several nodes have. Each node has its own data under that name. */
-export const duplicates = rows => new Map([...Map.groupBy(rows.filter(row => row.volume.Driver === 'local'), row => row.volume.Name)]
-    .filter(([, same]) => same.length > 1 && !isInternal(same[0].volume)));
+export function duplicates(rows, found) {
+    const local = found.isCurrent ? rows.filter(({ volume }) => volume.Driver === 'local' && !isInternal(volume)) : [];
+    const isSettled = name => !recordOf(name) || !isHandingOver(recordOf(name));
+    return new Map([...Map.groupBy(local, row => row.volume.Name)].filter(([name, same]) => same.length > 1 && isSettled(name)));
+}
 
 export const duplicateNote = ([name, rows]) => h('p.away', { key: name },
     h('a', { href: volumePath(name) }, name),
     ` is on ${rows.length > 4 ? count(rows.length, 'node') : new Intl.ListFormat('en-GB').format(rows.map(row => row.node.node))}.`,
     ' These are separate volumes with different data. Check which one you need before you remove any.');
 
-export function diskTable(rows, { here, others }) {
-    const twice = duplicates(rows);
+export function diskTable(rows, found) {
+    const { here, others } = found;
+    const twice = duplicates(rows, found);
     const usersOf = ({ volume, node }) => node === here ? usersOfVolume(volume, here.containers) : [];
     const isUnused = row => usersOf(row).length === 0 && !(row.volume.UsageData?.RefCount > 0);
     const users = row => {
-        if (isUnused(row) || usersOf(row).length > 0) return usedBy(usersOf(row), []);
-        if (isInternal(row.volume)) return `The volume ${originalOf(row.volume)}`;
+        const record = recordOfPrimary(row);
+        if (record && servicesOf(record).length > 0 && (isShared(record) || usersOf(row).length === 0))
+            return ownedUsers(record);
+        if (isUnused(row) || usersOf(row).length > 0)
+            return usedBy(usersOf(row), []);
+        if (isInternal(row.volume))
+            return `The volume ${originalOf(row.volume)}`;
         return row.node === here ? 'A service' : usedBy([], [{ ...row.node, users: row.volume.UsageData.RefCount }]);
+    };
+    const removal = row => {
+        const stopped = stoppedUsers(row);
+        const onclick = () => removeVolume(row, { isHere: row.node === here, stopped });
+        return (isUnused(row) || stopped.length > 0) && h('button.risky', { 'aria-label': `Remove ${row.volume.Name}`, onclick }, 'Remove');
     };
     const name = ({ volume }) => [
         h('a', { href: volumePath(volume.Name) }, isAnonymous(volume) ? volume.Name.slice(0, 12) : volume.Name),
@@ -57,21 +87,6 @@ export function diskTable(rows, { here, others }) {
         { name: 'Stack', by: ({ volume }) => stackOf(volume.Labels), show: ({ volume }) => stackLink(stackOf(volume.Labels)) },
         { name: 'Driver', by: ({ volume }) => volume.Driver, show: ({ volume }) => volume.Driver },
         { name: 'Created', by: ({ volume }) => volume.CreatedAt, show: ({ volume }) => time(volume.CreatedAt) },
-        mayAdminister() && {
-            name: 'Actions', isPlain: true, class: 'end', show: row => isUnused(row)
-                && h('button.risky', { 'aria-label': `Remove ${row.volume.Name}`, onclick: () => removeVolume(row, here) }, 'Remove'),
-        },
+        mayAdminister() && { name: 'Actions', isPlain: true, class: 'end', show: removal },
     ], { key: ({ volume, node }) => `${node.id} ${volume.Name}`, label: 'Volumes on disks', empty: 'There are no volumes.' });
 }
-
-const removeVolume = ({ volume, node }, here) => ask({
-    title: `Remove the volume ${volume.Name} on ${node.node}?`, name: volume.Name, action: 'Remove',
-    text: `Its data is permanently deleted${volume.size >= 0 ? `: ${size(volume.size)}` : ''}.`,
-    same: node === here ? `orch volume rm ${quote(volume.Name)}` : `orch volume rm --node ${quote(node.node)} ${quote(volume.Name)}`,
-    done: `The volume ${volume.Name} was removed`,
-    run: async () => {
-        const name = encodeURIComponent(volume.Name);
-        await remove(node === here ? `/volumes/${name}` : `/orch/nodes/${node.id}/volumes/${name}`);
-        node.volumes = node.volumes.filter(other => other !== volume); // other nodes are asked only once
-    },
-});

@@ -1,5 +1,6 @@
 // The files of a container: browse, download, upload.
 import { get, open } from '../lib/api.js';
+import { poll } from '../lib/poll.js';
 import { quote } from '../lib/shell.js';
 import { h } from '../lib/view.js';
 import { size } from '../lib/words.js';
@@ -10,18 +11,23 @@ import { time } from './time.js';
 /** The node lists no more of one directory. */
 const mostListed = 5_000;
 const directory = 2 ** 31;
+const interval = 5_000;
 
-const kept = new WeakMap(); // what each view knows, by path: a directory is asked for once
+const pathOf = view => view.query.get('path') ?? '/';
 
-/** files(view, container): the address tells which directory is shown. */
-export function files(view, container) {
-    const path = view.query.get('path') ?? '/';
-    const known = kept.get(view) ?? kept.set(view, new Map()).get(view);
-    let state = known.get(path);
-    if (!state) {
-        known.set(path, state = { list: null, problem: '' });
-        load(view, container, path, state);
-    }
+/** Returns a function that draws the directory that the address names. It is read again while its tab is open. */
+export function followFiles(view, container, isWanted) {
+    const { signal } = view;
+    const read = () => get(`/orch/containers/${container}/files`, { query: { path: pathOf(view) }, signal });
+    const listing = poll(read, { every: interval, signal, isWanted, subject: () => pathOf(view) });
+    return () => files(view, container, listing);
+}
+
+function files(view, container, listing) {
+    const path = pathOf(view);
+    const isRead = listing.subject === path;
+    const problem = isRead && (listing.value === null ? 'Your role may not view these files.' : listing.error);
+    const list = isRead && !problem && listing.value;
     const address = to => `${view.path}?show=files&path=${encodeURIComponent(to)}`;
     const full = name => `${path.replace(/\/$/, '')}/${name}`;
     const download = name => `/own/containers/${container}/file?path=${encodeURIComponent(full(name))}`;
@@ -30,14 +36,14 @@ export function files(view, container) {
         ondragover: event => event.preventDefault(),
         ondrop: event => {
             event.preventDefault();
-            upload(view, container, path, [...event.dataTransfer.files], state);
+            upload(container, path, [...event.dataTransfer.files], listing);
         },
     },
         h('div.bar', crumbs(path, address), h('label.button', 'Upload files', h('input', {
-            type: 'file', multiple: true, class: 'unseen', onchange: event => upload(view, container, path, [...event.target.files], state),
+            type: 'file', multiple: true, class: 'unseen', onchange: event => upload(container, path, [...event.target.files], listing),
         }))),
-        state.problem && h('p.problem', { role: 'alert' }, state.problem),
-        !state.list ? !state.problem && h('p.empty', 'Reading the directory…') : table('files', state.list, [
+        problem && h('p.problem', { role: 'alert' }, problem),
+        !list ? !problem && h('p.empty', 'Reading the directory…') : table('files', list, [
             { name: 'Name', by: file => `${isDirectory(file) ? 0 : 1} ${file.name}`, show: file => [
                 isDirectory(file) ? h('a', { href: address(file.linkTarget || full(file.name)) }, `${file.name}/`) : file.name,
                 file.linkTarget && h('span.soft', ` → ${file.linkTarget}`),
@@ -52,7 +58,7 @@ export function files(view, container) {
                 show: file => h('a', { href: download(file.name), download: '', 'aria-label': `Download ${file.name}` }, 'Download'),
             },
         ], { key: file => file.name, label: `Files in ${path}`, isCompact: true, empty: 'This directory is empty.' }),
-        state.list?.length === mostListed && h('p.soft', `Only the first ${mostListed.toLocaleString('en')} are shown.`));
+        list?.length === mostListed && h('p.soft', `Only the first ${mostListed.toLocaleString('en')} are shown.`));
 }
 
 function crumbs(path, address) {
@@ -61,19 +67,7 @@ function crumbs(path, address) {
         at > 0 && '/', h('a', { key: at, href: address(`/${parts.slice(0, at + 1).join('/')}`) }, part)]));
 }
 
-async function load(view, container, path, state) {
-    try {
-        state.list = await get(`/orch/containers/${container}/files`, { query: { path }, signal: view.signal });
-        state.problem = '';
-    } catch (failure) {
-        if (view.signal.aborted)
-            return;
-        state.problem = failure.message;
-    }
-    view.refresh();
-}
-
-async function upload(view, container, path, chosen, state) {
+async function upload(container, path, chosen, listing) {
     for (const file of chosen) {
         const to = `${path.replace(/\/$/, '')}/${file.name}`;
         try {
@@ -83,7 +77,5 @@ async function upload(view, container, path, chosen, state) {
             refused(failure);
         }
     }
-    await load(view, container, path, state);
-    if (!view.signal.aborted)
-        view.refresh();
+    listing.ask();
 }

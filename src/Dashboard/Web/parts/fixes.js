@@ -9,7 +9,7 @@ import { abandon, backUp, cancelRestore, move, restore } from '../actions/volume
 import { live } from '../lib/live.js';
 import { nodePath, routePath, servicePath, stackPath, taskPath, volumePath } from '../lib/paths.js';
 import { needsPerson } from '../lib/problems.js';
-import { mayAdminister, mayChange } from '../lib/session.js';
+import { mayAdminister, mayChange, mayChangeVolume } from '../lib/session.js';
 import { stackOf } from '../lib/stacks.js';
 import { status } from '../lib/status.js';
 import { nodeName } from '../lib/tasks.js';
@@ -27,9 +27,9 @@ const onService = (label, run, find = () => true) => (problem, service) => {
 };
 const onNode = (label, run) => ({ SubjectID: id }) =>
     live.nodes.has(id) && mayAdminister() && { label, run: () => run(live.nodes.get(id)) };
-const onVolume = (label, run) => ({ Subject: name }) => {
+const onVolume = (label, run, may = mayChangeVolume) => ({ Subject: name }) => {
     const row = status.volumes.value?.find(one => one.Volume.Name === name);
-    return row && mayAdminister() && { label, run: () => run(row) };
+    return row && may(name) && { label, run: () => run(row) };
 };
 
 /** The problem's own route; for a problem of tasks, the route to a port on which they do not listen. */
@@ -72,8 +72,8 @@ const remedies = {
     backUp: onVolume('Back up now', backUp),
     restore: onVolume('Restore', restore),
     cancelRestore: onVolume('Cancel restore', cancelRestore),
-    move: onVolume('Move', move),
-    abandon: onVolume('Abandon', abandon),
+    move: onVolume('Move', move, mayAdminister),
+    abandon: onVolume('Abandon', abandon, mayAdminister),
     log: ({ Arguments: values }, service) => service
         && { label: 'Show logs', href: live.tasks.has(values?.task) ? taskPath(values.task) : servicePath(service.Spec.Name, 'logs') },
     versions: ({ Subject: name }) => ({ label: 'Show deploys', href: servicePath(name, 'versions') }),

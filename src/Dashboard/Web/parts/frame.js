@@ -1,23 +1,14 @@
 // The frame around every page: the menu, the title of the tab, and a sentence while the manager is away.
 import { live } from '../lib/live.js';
+import { menu, menuPath } from '../lib/menu.js';
 import { needsPerson, pathOf } from '../lib/problems.js';
-import { logOut, mayAdminister, session } from '../lib/session.js';
+import { logOut, session } from '../lib/session.js';
 import { problems, status } from '../lib/status.js';
 import { draw, h } from '../lib/view.js';
 import { count } from '../lib/words.js';
 import { icon } from './icon.js';
 import { drawMessages, refused } from './message.js';
 import { searchButton } from './search.js';
-
-/** A page's address and icon are its name in lower case. */
-const menu = [
-    ['', ['Overview', 'Changes']],
-    ['Applications', ['Stacks', 'Services', 'Routes', 'Builds', 'Secrets', 'Configs']],
-    ['Infrastructure', ['Nodes', 'Volumes', 'Networks', 'Images', 'Containers', 'Users']],
-];
-
-const isOffered = name =>
-    name === 'Users' ? mayAdminister() : session.role !== 'deployer' || !['Changes', 'Builds', 'Images'].includes(name);
 
 /** The entry of the menu for a path whose first part is not in it. */
 const entries = { '': 'overview', tasks: 'services', deploy: 'stacks' };
@@ -40,8 +31,8 @@ export function drawFrame(page) {
             h('a.brand', { href: '/' }, h('img', { src: '/web/icon.svg', alt: '', width: 28, height: 28 }),
                 h('span', h('b', 'orch'), h('small', clusterName()))),
             searchButton(),
-            h('div.menu', menu.map(([group, names]) =>
-                [group && h('p', group), h('ul', names.filter(isOffered).map(name => entry(name, found)))])),
+            h('div.menu', menu().map(([group, names]) =>
+                [group && h('p', group), h('ul', names.map(name => entry(name, found)))])),
             h('p.session', { title: session.daemon },
                 h('span', session.user && `${session.user} · ${session.role}`), session.readOnly && h('span.tag', 'read-only'),
                 session.hasLogin && h('button.quiet', { onclick: () => logOut().catch(refused) }, 'Log out'),
@@ -65,7 +56,7 @@ function entry(name, found) {
     const [, first] = location.pathname.split('/');
     const own = found.filter(problem => id === 'overview' || pathOf(problem).startsWith(`/${id}`));
     return h('li', { key: id },
-        h('a', { href: id === 'overview' ? '/' : `/${id}`, 'aria-current': (entries[first] ?? first) === id ? 'page' : null },
+        h('a', { href: menuPath(name), 'aria-current': (entries[first] ?? first) === id ? 'page' : null },
         icon(id), name,
         own.length > 0 && h('span.badge', { class: own[0].Severity }, own.length,
             h('span.unseen', own.length === 1 ? ' problem' : ' problems'))));

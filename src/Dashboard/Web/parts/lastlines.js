@@ -8,16 +8,17 @@ import { h } from '../lib/view.js';
 const maxLines = 5;
 const maxLineLength = 300;
 const maxLogs = 50;
+const retryDelay = 10_000;
 
 /** A stack trace pushes its message out of the last lines, so more are read. */
 const readLines = 60;
 const message = /^(?!\s|#\d).*(?:error|exception|fatal|panic)/i;
 
-/** { task, lines, error } by the key of a problem or a deploy. In a crash loop, the lines of a task stay until those of the next one are read. */
+/** { task, lines, error, retryAt } by the key of a problem or a deploy. A task's lines stay until those of the next one are read. */
 const logs = new Map();
 
 export function lastLines(key, task) {
-    if (logs.get(key)?.task !== task)
+    if (logs.get(key)?.task !== task || Date.now() > logs.get(key).retryAt)
         read(key, task);
     const { lines = [], error } = logs.get(key);
     return error ? h('p.soft', { key: 'log error' }, `Cannot read the task’s logs: ${error}`)
@@ -37,7 +38,7 @@ async function read(key, task) {
         log.lines = at < 0 || at >= lines.length - maxLines ? lines.slice(-maxLines)
             : [...lines.slice(at, at + 2), '…', ...lines.slice(2 - maxLines)];
     } catch (failure) {
-        log.error = failure.message;
+        Object.assign(log, { error: failure.message, retryAt: Date.now() + retryDelay });
     }
     changed();
 }

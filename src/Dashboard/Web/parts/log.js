@@ -1,6 +1,7 @@
 // A log in the order of time, with a search, a range and a download. It follows the end until the user scrolls up.
 import { coloured } from '../lib/colours.js';
 import { LogBuffer, sortableTime } from '../lib/logbuffer.js';
+import { localTime, readChoice, writeChoice } from '../lib/logchoice.js';
 import { mask } from '../lib/masking.js';
 import { draw, h, unmasked } from '../lib/view.js';
 import { count } from '../lib/words.js';
@@ -17,20 +18,11 @@ const maxScopes = 3;
 /** By the seconds that they reach back. */
 const ranges = [['', 'Latest lines'], [900, 'Last 15 minutes'], [3600, 'Last hour'], [86_400, 'Last 24 hours'], ['between', 'Between…']];
 
-/**
- * log(source), with a source from lib/logsources.js. One that `isOver` gets no further lines. `range` is a page's query, which may have
- * the seconds `since` and `until`.
- */
-export const log = (source, { isOver = false, range } = {}) =>
-    h('div.log', { key: `log ${source.key ?? source.name} ${isOver}`, own: element => new Log(element, source, isOver, range).end });
+/** log(source), with a source from lib/logsources.js. One that `isOver` gets no further lines. */
+export const log = (source, { isOver = false } = {}) =>
+    h('div.log', { key: `log ${source.key ?? source.name} ${isOver}`, own: element => new Log(element, source, isOver).end });
 
 const timeOf = milliseconds => sortableTime(new Date(milliseconds).toISOString());
-
-/** '2025-03-01 14:05:09' in the browser's time zone. */
-function localTime(at) {
-    const time = new Date(at);
-    return new Date(time - time.getTimezoneOffset() * 60_000).toISOString().slice(0, 19).replace('T', ' ');
-}
 
 /** A sentence of the manager, with the times as the lines have them. */
 const noticeText = notice => `${notice[0].toUpperCase()}${notice.slice(1).replace(/\d{4}-\d\d-\d\dT[\d:]{8}Z/g, localTime)}.`;
@@ -41,7 +33,7 @@ class Log {
     #isOver;
     #buffer;
     #reading = new AbortController();
-    #choice = { range: '', from: '', to: '', search: '' };
+    #choice = readChoice(ranges.map(([value]) => String(value)));
     #state = '';
     #notices = new Set();
     #scopes = new Set();
@@ -50,11 +42,8 @@ class Log {
     #timer = null;
     #lastKey = 0;
 
-    constructor(element, source, isOver, range) {
+    constructor(element, source, isOver) {
         [this.#element, this.#source, this.#isOver] = [element, source, isOver];
-        const field = seconds => localTime(seconds * 1000).slice(0, 16).replace(' ', 'T');
-        if (range?.get('until') > 0 && range.get('since') > 0)
-            Object.assign(this.#choice, { range: 'between', from: field(range.get('since')), to: field(Number(range.get('until')) + 59) });
         this.#read();
     }
 
@@ -149,6 +138,7 @@ class Log {
 
     #choose = name => event => {
         this.#choice[name] = event.target.value;
+        writeChoice(this.#choice);
         clearTimeout(this.#typing);
         this.#typing = setTimeout(() => this.#read(), name === 'search' ? typingDelay : 0);
     };
@@ -184,7 +174,10 @@ class Log {
         const toEnd = () => this.#element.querySelector('.lines').scrollTo(0, 1e9);
         draw(this.#element,
             h('div.tools',
-                h('input', { type: 'search', placeholder: 'Search', 'aria-label': 'Search the log', oninput: this.#choose('search') }),
+                h('input', {
+                    type: 'search', placeholder: 'Search', 'aria-label': 'Search the log', defaultValue: this.#choice.search,
+                    oninput: this.#choose('search'),
+                }),
                 h('select', { 'aria-label': 'Range', onchange: this.#choose('range') },
                     ranges.map(([value, name]) => h('option', { value: String(value), selected: String(value) === this.#choice.range }, name))),
                 this.#choice.range === 'between' && [timeField('from', 'From'), timeField('to', 'To')],

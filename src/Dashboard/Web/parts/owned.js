@@ -1,20 +1,22 @@
 // The facts of a volume that belongs to slots. Each function takes an item of GET /orch/volumes.
+import { live } from '../lib/live.js';
+import { isRunning } from '../lib/slots.js';
 import { h } from '../lib/view.js';
-import { size } from '../lib/words.js';
+import { isBackingUp, isMoving, isRestoring } from '../lib/volumes.js';
+import { count, size } from '../lib/words.js';
 import { nodeLink, serviceLink } from './layout.js';
 import { time } from './time.js';
 
 const nameOf = (row, id) => row.Names?.[id] ?? id;
 
-/** A restore has been requested, and has neither failed nor put its data in place. */
-export const isRestoring = ({ Volume: { Restore: restore, Reset: reset, Origin: origin, Epoch: epoch, Status: status } }) =>
-    Boolean(restore && !restore.Error) || (reset ? reset.Origin?.Kind === 'restore' : origin?.Kind === 'restore' && status?.ActiveEpoch !== epoch);
-
+/** The steps of "orch volume ls". */
 function restoreStep({ Status: status }) {
-    const { Bytes: bytes = 0, TotalBytes: total = 0 } = status?.Download ?? {};
     if (!status?.Download)
         return 'restoring';
-    return total > 0 ? `downloading a snapshot (${size(bytes)} of ${size(total)})` : 'reading the repository';
+    const { Bytes: bytes = 0, TotalBytes: total = 0 } = status.Download;
+    if (total === 0)
+        return 'restoring: reading the repository';
+    return bytes < total ? `restoring: ${size(bytes)} of ${size(total)} downloaded` : `restoring: verifying ${size(total)}`;
 }
 
 /** Its node, and the progress of a move or a restore. */
@@ -25,7 +27,7 @@ export function ownedNode(row) {
         : progress.TotalBytes > 0 && `${size(progress.CopiedBytes ?? 0)} of ${size(progress.TotalBytes)}`;
     return [
         nodeLink(primary, nameOf(row, primary)),
-        move && !move.IsCancelled && h('small', `moving to ${nameOf(row, move.Target)}`, step && ` (${step})`),
+        isMoving(row) && h('small', `moving to ${nameOf(row, move.Target)}`, step && ` (${step})`),
         isRestoring(row) && h('small', restoreStep(row.Volume)),
     ];
 }
@@ -37,10 +39,16 @@ export function ownedSize({ Volume: { Name: name, Primary: primary, Status: stat
     return bytes >= 0 ? size(bytes) : h('span.soft', 'unknown');
 }
 
+/** '3 tasks on 3 nodes' */
+function describeSharers(service) {
+    const tasks = live.tasksOf(service).filter(task => isRunning(task) && live.nodes.get(task.NodeID)?.Status.State !== 'down');
+    return `${count(tasks.length, 'task')} on ${count(new Set(tasks.map(task => task.NodeID)).size, 'node')}`;
+}
+
 export function ownedUsers(row) {
     const links = [
         ...(row.Volume.Users ?? []).map(({ ServiceID: id, Slot: slot }) => serviceLink(nameOf(row, id), `${nameOf(row, id)}.${slot}`)),
-        ...(row.Volume.Share?.Services ?? []).map(id => serviceLink(nameOf(row, id), `${nameOf(row, id)} (shared)`)),
+        ...(row.Volume.Share?.Services ?? []).map(id => [serviceLink(nameOf(row, id)), ` (${describeSharers(id)})`]),
     ];
     return links.length ? links.map((link, at) => [at > 0 && ', ', link]) : h('span.soft', 'no service');
 }
@@ -54,13 +62,15 @@ export function standbys(row) {
     });
 }
 
-export function lastBackup({ Volume: { Policy: policy, Status: status } }) {
+export function lastBackup(row) {
+    const { Policy: policy, Status: status } = row.Volume;
     const last = status?.Backup ?? {};
     if (last.MissingSnapshot)
         return h('span.tag.fails', 'missing');
     const fault = policy?.Backup && (last.Error ? 'failing' : last.IsOverdue && 'overdue');
     return [last.Instant ? time(last.Instant) : h('span.soft', policy?.Backup ? 'never' : 'not set up'),
-        fault && [' ', h('span.tag.fails', fault)], last.Waiting && h('small', last.Waiting)];
+        fault && [' ', h('span.tag.fails', fault)], isBackingUp(row) && h('small', 'backing up…'),
+        last.Waiting && h('small', last.Waiting)];
 }
 
 /** The last test restore that passed. */

@@ -8,9 +8,9 @@ const retryDelay = 3_000;
 const seconds = 60;
 
 /** Follows a container until the page is left. Returns { resources, network }, which draw two charts each. */
-export function followStats(view, container) {
+export function followStats(view, container, isRunning) {
     const seen = { cpu: [], memory: [], received: [], sent: [] };
-    read(view, container, seen);
+    read(view, container, seen, isRunning);
     const one = (name, values, more) => chart({ name, values: padded(values, seconds), period: seconds, ...more });
     const rate = { format: bytes => `${size(bytes)}/s`, minTop: 1000 };
     return {
@@ -21,13 +21,16 @@ export function followStats(view, container) {
     };
 }
 
-async function read({ signal, refresh }, container, seen) {
+async function read({ signal, refresh }, container, seen, isRunning) {
     let last = null;
     while (!signal.aborted) {
         try {
-            for await (const reading of lines(await follow(`/containers/${container}/stats`, { signal, query: { stream: 1 } }))) {
-                if (!(Date.parse(reading.read) > 0))
-                    return; // the container has ended
+            const response = isRunning() && await follow(`/containers/${container}/stats`, { signal, query: { stream: 1 } });
+            for await (const reading of response ? lines(response) : []) {
+                if (!(Date.parse(reading.read) > 0)) {
+                    last = null; // the container has ended, and may be started again
+                    continue;
+                }
                 push(seen.memory, used(reading.memory_stats));
                 if (last)
                     addRates(seen, last, reading);
@@ -35,7 +38,7 @@ async function read({ signal, refresh }, container, seen) {
                 refresh();
             }
         } catch (failure) {
-            if (signal.aborted || [403, 404, 409].includes(failure.status))
+            if (signal.aborted || [403, 404].includes(failure.status))
                 return;
         }
         await new Promise(resolve => setTimeout(resolve, retryDelay));

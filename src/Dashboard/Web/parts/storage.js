@@ -1,29 +1,42 @@
 // What the pages of images and volumes share: the storage of all nodes.
 import { followed } from '../lib/events.js';
 import { live } from '../lib/live.js';
-import { session } from '../lib/session.js';
+import { poll, unhurried } from '../lib/poll.js';
+import { mayReadCluster } from '../lib/session.js';
+import { status } from '../lib/status.js';
 import { readOtherNodes, readStorage } from '../lib/storage.js';
 import { h } from '../lib/view.js';
+import { placesOf } from '../lib/volumes.js';
 import { count } from '../lib/words.js';
 import { containerUsers } from './users.js';
 
-/** Keeps `here` up to date. The other nodes are asked once, because each has to measure its disk. */
-export function stored(view, types) {
-    const found = { here: null, others: [], problem: '' };
-    let isAsked = false;
+/**
+ * Keeps { here, others, problem, isCurrent } up to date. Each of the other nodes has to measure its disk, so they are asked at once only
+ * when a volume has changed its place. Until they have responded `isCurrent` is false, and `others` may contradict `here`.
+ *
+ *   volume   limits the other nodes to this volume and its copies, or with '' to all volumes
+ */
+export function stored(view, types, volume) {
+    const { signal } = view;
+    let here = null;
     followed(view, types, async () => {
-        if (session.role === 'deployer')
-            throw new Error('Deployers cannot view the nodes’ disks.');
-        found.here = await readStorage(view.signal);
-        if (isAsked || !found.here.id)
-            return;
-        isAsked = true;
-        readOtherNodes(found.here.id, view.signal).then(others => found.others = others, failure => {
-            if (live.isKnown) // a worker does not know the others
-                found.problem = `The other nodes are not shown: ${failure.message}.`;
-        }).then(view.refresh);
+        if (!mayReadCluster())
+            throw new Error('Your role may not view the nodes’ disks.');
+        here = await readStorage(signal);
     });
-    return found;
+    const isShown = name => volume === '' || name === volume;
+    const subject = () => JSON.stringify([
+        here?.volumes.map(one => one.Name).filter(isShown).sort(),
+        status.volumes.value?.filter(row => isShown(row.Volume.Name)).map(placesOf),
+    ]);
+    const hasOthers = () => Boolean(here?.id) && live.isKnown; // a worker does not know the others
+    const others = poll(() => readOtherNodes(here.id, signal, volume), { every: unhurried, signal, subject, isWanted: hasOthers });
+    return {
+        get here() { return here; },
+        get others() { return others.value ?? []; },
+        get problem() { return others.error && `The other nodes are not up to date: ${others.error}.`; },
+        get isCurrent() { return !hasOthers() || others.subject === subject(); },
+    };
 }
 
 /** Containers on this node by name, those of others by number: others are [{ node, users }]. */

@@ -8,16 +8,20 @@ const shell = ['sh', '-c', 'if command -v bash >/dev/null; then exec bash; else 
 
 let loading;
 
-/** terminal(container): the container's id or its task's. */
-export const terminal = container => h('div.terminal', {
+/**
+ * terminal(container): the container's id or its task's. `leave` is called before each further shell, and returns true if the page has
+ * gone on to another container instead.
+ */
+export const terminal = (container, leave = () => false) => h('div.terminal', {
     key: `terminal ${container}`, own: element => {
-        const session = new Session(element, container);
+        const session = new Session(element, container, leave);
         return () => session.end();
     },
 });
 
 class Session {
     #container;
+    #leave;
     #state = document.createElement('p');
     #place = document.createElement('div');
     #screen;
@@ -27,8 +31,8 @@ class Session {
     #exec = '';
     #isOver = false;
 
-    constructor(element, container) {
-        this.#container = container;
+    constructor(element, container, leave) {
+        [this.#container, this.#leave] = [container, leave];
         this.#state.setAttribute('role', 'status');
         this.#place.className = 'screen';
         element.append(this.#state, this.#place);
@@ -117,7 +121,7 @@ class Session {
             return;
         const button = document.createElement('button');
         button.textContent = again;
-        button.onclick = () => this.#begin();
+        button.onclick = () => this.#leave() || this.#begin();
         this.#state.append(' ', button);
     }
 }

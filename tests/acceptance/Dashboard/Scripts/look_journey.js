@@ -291,7 +291,8 @@ step('a role gets only the buttons that it may use', () => show({}, {}, async (p
         return page.locator('main :is(.actions, .problems) button').allTextContents();
     };
     for (const [role, own] of [['viewer', false], ['deployer', true]]) {
-        await page.route('**/own/session', (call) => call.fulfill({ json: { User: 'ci', Role: role, Stacks: own ? ['shop'] : [] } }));
+        const json = { User: 'ci', Role: role, Stacks: own ? ['shop'] : [], Permissions: ['ReadStack', own ? 'Deploy' : 'ReadCluster'] };
+        await page.route('**/own/session', (call) => call.fulfill({ json }));
         assert.equal((await buttons(pages.service)).includes('Roll back'), own);
         for (const path of ['/services/mail_smtp', pages.node, pages.volume])
             assert.deepEqual(await buttons(path), []);
