@@ -9,7 +9,8 @@ import { override } from './override.js';
 export function removeVolume({ volume, node }, { isHere, stopped }) {
     const name = encodeURIComponent(volume.Name);
     const namesNode = !isHere || stopped.length > 0;
-    const force = override('Delete it although its stack is protected');
+    const force = override(
+        volume.ClusterVolume ? 'Forget it, and leave its data in the storage' : 'Delete it although its stack is protected');
     ask({
         title: `Remove the volume ${volume.Name} on ${node.node}?`, name: volume.Name, action: 'Remove',
         text: [

@@ -19,7 +19,7 @@ export function override(label, { isShown = false } = {}) {
                 throw failure;
             isShown = true;
             const reasons = failure.problems.filter(problem => !isAboutFlag(problem));
-            throw new Refusal(failure.status, `Nothing has changed. To continue anyway, select “${label}”.`, reasons);
+            throw new Refusal(failure.status, `This was refused. To continue anyway, select “${label}”.`, reasons);
         },
     };
 }

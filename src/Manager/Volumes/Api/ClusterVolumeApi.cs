@@ -73,7 +73,8 @@ public sealed class ClusterVolumeApi(ISwarmNode node, TimeProvider time) : IClus
             volume.Id, left => left is null || ClusterVolumeRules.DescribeProblem(access.State, left) is not null, request.Stop);
         return state.ClusterVolumes.GetValueOrDefault(volume.Id) is { } kept
             && ClusterVolumeRules.DescribeProblem(state, kept) is { } problem
-            ? throw new ApiException(500, $"{problem}. Its removal continues; with --force the cluster forgets it, and its data stays")
+            ? throw ApiException.NeedsForce(
+                500, $"{problem}. Its removal continues", "With --force the cluster forgets it, and its data stays")
             : true;
     }
 
