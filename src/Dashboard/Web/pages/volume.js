@@ -20,7 +20,7 @@ import { time } from '../parts/time.js';
 
 /** Listing snapshots starts restic and may cost a fee, so a list that no backup has outdated is kept long. */
 const listInterval = 600_000;
-const retryInterval = 10_000;
+const retryInterval = 60_000;
 
 export const title = view => view.params.id;
 

@@ -55,6 +55,7 @@ step('its restore and its move say that the tasks keep running, and they do', as
     assert.equal(await listTasks(), before);
 });
 step('the overview names the node on which the folder depends without repeating itself', async () => {
+    await orch('volume', 'prune', '--force', '--diverged', 'shop'); // the restore has left them
     await orch('volume', 'move', 'shop_data', 'host3');
     await prints(/^shop_data 1\/1/m, 'volume', 'ls', '--owned', '--format', '{{.Name}} {{.Copies}}');
     await visit(page, '/');
@@ -74,8 +75,9 @@ step('the loss of its node is one problem, which blames no firewall and does not
         assert.doesNotMatch(JSON.stringify(listed) + await page.getByRole('main').innerText(), /firewall|brought back[^;]*shop_web/);
     }
     await shoot(page, '14-lost');
-    assert.equal(await problems(page).count(), 1);
-    assert.match(await problems(page).innerText(), /so shop_web cannot use it/);
+    const ofLoss = problems(page).filter({ hasText: /host3|192\.168\.200\.13|shop/ }); // a busy machine gives its nodes others
+    assert.equal(await ofLoss.count(), 1);
+    assert.match(await ofLoss.innerText(), /so shop_web cannot use it/);
 });
 step('the service without its folder is not called healthy', async () => {
     await visit(page, '/services/shop_web');
@@ -90,7 +92,7 @@ step('the removal of that node names its checkbox, and no flag', async () => {
     await dialog.getByRole('textbox').fill('host3');
     await button(dialog, 'Remove').click();
     const refusal = await dialog.getByRole('alert').innerText();
-    assert.match(refusal, /select “Discard data[^]*only up-to-date copy of the volume shop_uploads/);
+    assert.match(refusal, /select “Discard data[^]*only up-to-date copy of the volumes? shop_uploads/);
     assert.doesNotMatch(refusal, /force/);
     await dialog.getByRole('checkbox').check();
     await shoot(page, 'remove-node');

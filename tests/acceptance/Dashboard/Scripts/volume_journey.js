@@ -1,12 +1,14 @@
 // A volume's page through moves, backups and restores, in the dashboard that three managers serve.
 // S3_REPOSITORY, S3_KEYS, SFTP_REPOSITORY and SFTP_KEYS name the lab's backup servers, and S3_PID is the process of the first.
 const assert = require('node:assert/strict');
+const { execFileSync } = require('node:child_process');
 const fs = require('node:fs');
 const { eventually, step, run } = require('../../../integration/Clients/Scripts/steps.js');
 const { button, confirm, deploy, fact, finish, listProblems, logIn, orch, prints, problems, shoot, store, timeout, visit } =
     require('./served.js');
 
 const { S3_REPOSITORY, S3_KEYS, S3_PID, SFTP_REPOSITORY, SFTP_KEYS } = process.env;
+const sftpFolder = new URL(SFTP_REPOSITORY).pathname;
 const stallTimeout = 120_000;
 let admin, deployer;
 
@@ -26,6 +28,20 @@ const stackWith = (to, env, more) => ({
 async function restore(page, volume, row) {
     await row.getByRole('button', { name: /^Restore/ }).click();
     await confirm(page, 'Restore', volume);
+}
+
+/** Makes the SFTP server hang at each file with data, as on a disk that hangs. Returns a function that ends that. */
+function blockPacks() {
+    const packs = fs.readdirSync(`${sftpFolder}/data`, { recursive: true }).filter(name => name.includes('/'))
+        .map(name => `${sftpFolder}/data/${name}`);
+    const contents = packs.map(pack => fs.readFileSync(pack));
+    packs.forEach(pack => fs.rmSync(pack));
+    execFileSync('mkfifo', packs);
+    return () => packs.forEach((pack, i) => {
+        fs.closeSync(fs.openSync(pack, 'r+')); // a reader waits for a writer
+        fs.rmSync(pack);
+        fs.writeFileSync(pack, contents[i]);
+    });
 }
 
 step('an admin and a deployer log in', async () => {
@@ -92,20 +108,17 @@ step('the page follows the size on another node through a restore from S3, and s
     await prints(/^first$/, 'exec', 'shop_app', 'cat', '/data/row');
     await shoot(admin, '12-restored');
 });
-step('a restore without progress shows its step and a problem, and is cancelled', async () => {
+step('a restore from a server that does not respond shows its step, and ends with a problem that says so', async () => {
     await write('shop_app', 'echo third >/data/row');
     process.kill(Number(S3_PID), 'SIGSTOP');
     try {
         await restore(admin, 'shop_data', snapshots(admin).first());
         await fact(admin, 'Node').getByText('reading the repository').waitFor();
-        const stalled = problems(admin).filter({ hasText: 'makes no progress' });
-        await stalled.waitFor({ timeout: stallTimeout });
-        assert.ok((await listProblems()).some(problem => problem.Code === 'VolumeRestoreStalled'));
-        await shoot(admin, '18-stalled');
-        await button(stalled, 'Cancel restore').click();
-        await fact(admin, 'Last restore').getByText('it was cancelled').waitFor();
-        await stalled.waitFor({ state: 'detached' });
-        await shoot(admin, '18-cancelled');
+        await button(admin, 'Cancel restore').waitFor();
+        await fact(admin, 'Last restore').getByText('does not respond').waitFor();
+        await problems(admin).filter({ hasText: 'was not restored' }).waitFor();
+        assert.ok((await listProblems()).some(problem => problem.Code === 'VolumeRestoreFailed'));
+        await shoot(admin, '18-failed');
     } finally {
         process.kill(Number(S3_PID), 'SIGCONT');
     }
@@ -127,6 +140,26 @@ step('a deployer backs its own volume up to SFTP and restores it, and gets no bu
     await fact(deployer, 'Last backup').waitFor();
     assert.deepEqual(await actions(deployer), []);
 });
+step('a download without progress is a problem, and the deployer cancels it', async () => {
+    await write('blog_app', 'echo third >/data/row');
+    await visit(deployer, '/volumes/blog_data');
+    const release = blockPacks();
+    try {
+        await restore(deployer, 'blog_data', snapshots(deployer));
+        await fact(deployer, 'Node').getByText('restoring').waitFor();
+        const stalled = problems(deployer).filter({ hasText: 'makes no progress' });
+        await stalled.waitFor({ timeout: stallTimeout });
+        assert.ok((await listProblems()).some(problem => problem.Code === 'VolumeRestoreStalled'));
+        await shoot(deployer, '18-stalled');
+        await button(stalled, 'Cancel restore').click();
+        await fact(deployer, 'Last restore').getByText('it was cancelled').waitFor();
+        await stalled.waitFor({ state: 'detached' });
+        await shoot(deployer, '18-cancelled');
+    } finally {
+        release();
+    }
+    await prints(/^third$/, 'exec', 'blog_app', 'cat', '/data/row');
+});
 step('on a phone, a finger can hit Restore', async () => {
     await deployer.setViewportSize({ width: 390, height: 800 });
     await visit(deployer, '/volumes/blog_data');
@@ -140,7 +173,7 @@ step('a volume that does not exist has no page of its own', async () => {
     await shoot(admin, 'no-volume');
 });
 step('an admin starts a new repository for one that has vanished', async () => {
-    fs.rmSync(new URL(SFTP_REPOSITORY).pathname, { recursive: true });
+    fs.rmSync(sftpFolder, { recursive: true });
     await visit(admin, '/volumes/blog_data');
     await button(admin, 'Back up now').click();
     await button(admin, 'Start a new repository').click();
