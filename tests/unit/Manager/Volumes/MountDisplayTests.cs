@@ -37,6 +37,22 @@ public sealed class MountDisplayTests
         [.. State.Volumes.Values.SelectMany(volume => VolumeProblems.List(State, volume, scene.Scene.Now)).Select(problem => problem.Line)];
 
     [Fact]
+    public async Task The_refusal_to_remove_a_node_keeps_its_reason_apart_from_the_flag()
+    {
+        Run(Data);
+        Report(isWritten: true);
+        scene.Lose(Home);
+
+        var call = await scene.SendAsync("DELETE", $"/nodes/{Home}");
+
+        var problems = call.Json.GetProperty("Problems").EnumerateArray().Select(problem => problem.ToString()).ToList();
+        Assert.Equal((409, 2), (call.Status, problems.Count));
+        Assert.Contains("app_data", problems[0], StringComparison.Ordinal);
+        Assert.DoesNotContain("force", problems[0], StringComparison.Ordinal);
+        Assert.Equal("force", call.Json.GetProperty("Problems")[1].GetProperty("Where").GetString());
+    }
+
+    [Fact]
     public void Each_source_is_listed_with_its_volume_also_after_the_stack_s_removal()
     {
         Run(Data, Bind, Bind with { Source = "/etc/localtime", Target = "/tz", ReadOnly = true }, Pinned, Group);
