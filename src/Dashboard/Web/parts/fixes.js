@@ -9,7 +9,7 @@ import { abandon, backUp, cancelRestore, move, restore } from '../actions/volume
 import { live } from '../lib/live.js';
 import { nodePath, routePath, servicePath, stackPath, taskPath, volumePath } from '../lib/paths.js';
 import { needsPerson } from '../lib/problems.js';
-import { mayAdminister, mayChange, mayChangeVolume } from '../lib/session.js';
+import { mayAdminister, mayChange, mayChangeVolume, mayReadCluster } from '../lib/session.js';
 import { stackOf } from '../lib/stacks.js';
 import { status } from '../lib/status.js';
 import { nodeName } from '../lib/tasks.js';
@@ -82,7 +82,7 @@ const remedies = {
     node: ({ SubjectID: id }) => live.nodes.has(id) && { label: 'Show node', href: nodePath(id) },
     route: ({ Subject: host }) => ({ label: 'Show route', href: routePath(host) }),
     volume: ({ Subject: name }) => ({ label: 'Show volume', href: volumePath(name) }),
-    keptCopy: ({ Arguments: values }) => ({ label: 'Show the other copy', href: volumePath(values.kept) }),
+    keptCopy: ({ Arguments: values }) => mayReadCluster() && { label: 'Show the other copy', href: volumePath(values.kept) },
     volumes: () => ({ label: 'Show volumes', href: '/volumes' }),
     nodes: () => ({ label: 'Show nodes', href: '/nodes' }),
     routes: () => ({ label: 'Show routes', href: '/routes' }),
