@@ -31,7 +31,7 @@ internal static class AllowedCalls
     /// <summary>The other calls of the Engine API that the pages make.</summary>
     private static readonly string[] FullAccess =
     [
-        "GET /api/containers/{id}/top", "GET /api/orch/containers/{id}/files",
+        "GET /api/containers/{id}/top", "GET /api/orch/containers/{id}/files", "GET /api/orch/whoami/scope",
         "GET /api/images/{name*}/json", "GET /api/images/{name*}/history",
         "POST /api/services/{id}/update", "DELETE /api/services/{id}",
         "POST /api/orch/services/{id}/rollback", "POST /api/orch/stacks/{name}/rollback",
@@ -50,12 +50,12 @@ internal static class AllowedCalls
         "POST /api/containers/{id}/exec", "POST /api/exec/{id}/resize",
         "PUT /api/orch/stacks/{name}", "DELETE /api/orch/stacks/{name}", "POST /api/orch/stacks/{name}/env",
         "POST /api/orch/stacks/{name}/start",
-        "GET /api/orch/whoami/scope", "PUT /api/orch/configs/{id}/data",
         "GET /api/orch/users", "POST /api/orch/users/create", "POST /api/orch/users/{name}/update", "POST /api/orch/users/{name}/rotate",
         "DELETE /api/orch/users/{name}",
         "POST /api/networks/create", "DELETE /api/networks/{id}",
         "DELETE /api/images/{name*}", "DELETE /api/volumes/{name}", "DELETE /api/secrets/{id}", "DELETE /api/configs/{id}",
         "POST /api/secrets/create", "POST /api/configs/create", "POST /api/configs/{id}/update", "PUT /api/orch/secrets/{id}/data",
+        "PUT /api/orch/configs/{id}/data",
         "POST /api/containers/prune", "POST /api/images/prune", "POST /api/volumes/prune", "POST /api/networks/prune",
     ];
 
