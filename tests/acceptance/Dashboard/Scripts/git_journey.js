@@ -3,7 +3,6 @@ const assert = require('node:assert/strict');
 const { spawn } = require('node:child_process');
 const fs = require('node:fs');
 const { step, run } = require('../../../integration/Clients/Scripts/steps.js');
-const { navigate } = require('./browser.js');
 const forms = require('./forms.js');
 
 const { awaitEnv, button, confirm, envOf, execute, folder, orch, preview, see, shoot, storedOf, visit } = forms;
@@ -98,7 +97,7 @@ step('a commit with invalid YAML shows on the stack, in the list and on the over
     await see(page, 'Commit failed');
     await see(page, /newest commit of watch news has not arrived/i);
     await shoot(page, '07-stack');
-    await navigate(page, 'Stacks');
+    await visit(page, '/stacks');
     await see(page, 'Commit failed');
     await visit(page, '/');
     await see(page, /newest commit of watch news has not arrived/i);
