@@ -107,8 +107,9 @@ function contentOf(one) {
 
 const create = (kind, path) => ask({
     title: `New ${kind.noun}`, text: `Services refer to the ${kind.noun} by name.`, action: 'Create',
+    note: !mayAdminister() && 'The name must begin with the stack’s name and “_”.',
     fields: () => [
-        !mayAdminister() && h('label', 'Stack, with which the name begins: STACK_NAME',
+        !mayAdminister() && h('label', 'Stack',
             h('select', { name: 'stack' }, ownStacks().map(stack => h('option', { value: stack }, stack)))),
         field('Name', 'title', '', {
             required: true, pattern: '[A-Za-z0-9]([A-Za-z0-9_.\\-]*[A-Za-z0-9])?',
