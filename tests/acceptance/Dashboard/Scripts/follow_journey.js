@@ -113,7 +113,7 @@ step('a new shell opens in the task that has replaced the former one', async () 
     };
     await visit(admin, '/services/bank_app?show=terminal');
     await showsHost();
-    await orch('service', 'update', '--force', 'bank_app');
+    await orch('service', 'update', '--env-add', 'ROUND=2', 'bank_app');
     await button(admin, 'Open a new shell').click();
     await button(admin, 'Open a new shell').waitFor({ state: 'detached' });
     await showsHost();

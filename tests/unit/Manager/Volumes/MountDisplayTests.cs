@@ -8,6 +8,7 @@ using Orchestrator.Manager.State.Images;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Manager.WhatIf;
+using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.ProjectFiles;
 using Orchestrator.Shared.Protocol;
@@ -45,11 +46,11 @@ public sealed class MountDisplayTests
 
         var call = await scene.SendAsync("DELETE", $"/nodes/{Home}");
 
-        var problems = call.Json.GetProperty("Problems").EnumerateArray().Select(problem => problem.ToString()).ToList();
+        var problems = call.Json.GetProperty(nameof(ApiException.Problems)).EnumerateArray().ToList();
         Assert.Equal((409, 2), (call.Status, problems.Count));
-        Assert.Contains("app_data", problems[0], StringComparison.Ordinal);
-        Assert.DoesNotContain("force", problems[0], StringComparison.Ordinal);
-        Assert.Equal("force", call.Json.GetProperty("Problems")[1].GetProperty("Where").GetString());
+        Assert.Contains("app_data", problems[0].ToString(), StringComparison.Ordinal);
+        Assert.DoesNotContain("force", problems[0].ToString(), StringComparison.Ordinal);
+        Assert.Equal("force", problems[1].GetProperty("Where").GetString());
     }
 
     [Fact]
