@@ -33,7 +33,7 @@ internal sealed class ServiceMonitor(WaitBaseline baseline, ChangeScope scope)
     internal IReadOnlyList<ProgressLine> Evaluate(
         IReadOnlyCollection<Service> services, IEnumerable<ServiceTask> tasks, IReadOnlyList<VolumeOverview> volumes, TimeSpan elapsed)
     {
-        var (tasksOf, now) = (tasks.ToLookup(t => t.ServiceId), scope.Began + elapsed);
+        var (tasksOf, volumesOf, now) = (tasks.ToLookup(t => t.ServiceId), VolumeProgress.ByService(volumes), scope.Began + elapsed);
         var (seen, allRun) = (new List<ProgressLine>(), true);
 
         // The end of an update begins those of the services that restart with it, so only the time after that end counts.
@@ -46,7 +46,7 @@ internal sealed class ServiceMonitor(WaitBaseline baseline, ChangeScope scope)
             var isUntouched = IsOfStack && baseline.IsUntouched(service, own);
             var line = ProgressLine.From(service, verdict, own, baseline.Ended, now) with { IsUntouched = isUntouched };
             allRun &= line.State == VerdictState.Running || (line.IsVerifying && countsVerifying);
-            seen.Add(VolumeProgress.Annotate(service.Spec.Mode.IsJob ? line : Verify(service, own, line, elapsed), service.Id, volumes));
+            seen.Add(VolumeProgress.Annotate(service.Spec.Mode.IsJob ? line : Verify(service, own, line, elapsed), volumesOf[service.Id]));
         }
 
         steadySince = allRun ? steadySince ?? elapsed : null;

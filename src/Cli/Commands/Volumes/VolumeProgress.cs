@@ -9,10 +9,14 @@ namespace Orchestrator.Cli.Commands.Volumes;
 /// <summary>Adds the state of its owned volumes to the progress of a service.</summary>
 internal static class VolumeProgress
 {
-    internal static ProgressLine Annotate(ProgressLine line, ServiceId service, IReadOnlyList<VolumeOverview> volumes)
+    internal static ILookup<ServiceId, VolumeOverview> ByService(IEnumerable<VolumeOverview> volumes) =>
+        volumes.SelectMany(overview => overview.Volume.Services, (overview, service) => (overview, service))
+            .ToLookup(use => use.service, use => use.overview);
+
+    /// <param name="used">The volumes of the line's service.</param>
+    internal static ProgressLine Annotate(ProgressLine line, IEnumerable<VolumeOverview> used)
     {
-        var used = volumes.Where(overview => overview.Volume.Services.Contains(service)).ToList();
-        if (line.State == VerdictState.Progressing && used.Find(overview => VolumeText.Progress(overview) is not null) is { } busy)
+        if (line.State == VerdictState.Progressing && used.FirstOrDefault(one => VolumeText.Progress(one) is not null) is { } busy)
             return line with { Text = $"{line.Text}; {busy.Volume.Title}: {VolumeText.Progress(busy)}" };
         if (line.State == VerdictState.Running && used.WithData().FirstOrDefault(HasLostItsData) is { } empty)
             return line with { Text = $"{line.Text}, but {empty.Volume.Title} started EMPTY", HasCaveat = true };

@@ -1,6 +1,8 @@
 using Orchestrator.Cli.Commands.Progress;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Tests.Doubles;
 
 namespace Orchestrator.Tests.Unit.Cli.Commands;
 
@@ -195,6 +197,21 @@ public sealed class ServiceMonitorTests
         Assert.Equal(VerdictState.Progressing, At(limit - 1, task).State);
         Assert.StartsWith("web.1: not ready: no quorum (for ", At(limit, task).Reason, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void The_work_of_an_evaluation_grows_as_the_services_with_their_volumes_do() => Growth.AssertLinear(count =>
+    {
+        var services = Enumerable.Range(0, count).Select(number => service with { Id = new($"s{number}") }).ToList();
+        var volumes = services.ConvertAll(user => new VolumeOverview
+        {
+            Volume = new()
+            {
+                Name = user.Id.Value, Id = "id", Epoch = 1, Primary = new("node"), Origin = new() { Kind = VolumeOriginKind.Existing },
+                Users = [new(user.Id, 1)],
+            },
+        });
+        return () => Assert.Equal(count, monitor.Evaluate(services, [], volumes, TimeSpan.Zero).Count);
+    });
 
     private ProgressLine At(double seconds, params ServiceTask[] tasks)
     {
