@@ -40,6 +40,7 @@ internal sealed class NameViewPlan
             var used = stack.SelectMany(file => file.Request.Endpoints, (_, endpoint) => endpoint.NetworkId)
                 .Where(plan.networks.ContainsKey).Distinct(StringComparer.Ordinal).ToList();
             var own = used.ToDictionary(id => id, id => plan.NamesOfStack(id, stack.Key), StringComparer.Ordinal);
+            var peers = used.ToDictionary(id => id, id => plan.Peers(id, own[id]), StringComparer.Ordinal);
             if (stack.Key is { } name)
                 views.AddRange(used.Select(id => plan.View(StackId(id, name), id, own[id].Values.Where(n => IsContested(n.Name)))));
             views.AddRange(
@@ -60,7 +61,8 @@ internal sealed class NameViewPlan
                 where file.Request.IsTask && own.ContainsKey(endpoint.NetworkId)
                 group endpoint by ServiceId(endpoint.NetworkId, file.Request) into tasks
                 let id = tasks.First().NetworkId
-                select plan.View(tasks.Key, id, plan.Peers(id, own[id], [.. tasks.SelectMany(task => task.Addresses.Take(1))])));
+                let names = tasks.SelectMany(task => task.Addresses.Take(1)).SelectMany(address => peers[id][address])
+                select plan.View(tasks.Key, id, names.DistinctBy(peer => peer.Name, StringComparer.Ordinal)));
 
             bool IsContested(string name) => used.Exists(id => plan.networks[id].TryGetValue(name, out var all)
                 && all.Addresses.Length != own[id].GetValueOrDefault(name)?.Addresses.Length);
@@ -121,19 +123,19 @@ internal sealed class NameViewPlan
         where name is not null
         select name with { Name = link.Alias };
 
-    /// <summary>For a service's own tasks, <c>tasks.NAME</c> has the starting ones too: they may need each other to get healthy.</summary>
+    /// <summary>
+    /// For a service's own tasks, <c>tasks.NAME</c> has the starting ones too: they may need each other to get healthy. Returns these names
+    /// by the addresses in them.
+    /// </summary>
     /// <param name="own">The names of the container's stack.</param>
-    /// <param name="tasks">The addresses of the service's tasks on this host.</param>
-    private IEnumerable<DnsName> Peers(string network, Dictionary<string, DnsName> own, HashSet<IPAddress> tasks)
+    private ILookup<IPAddress, DnsName> Peers(string network, Dictionary<string, DnsName> own)
     {
         if (!withStarting.TryGetValue(network, out var services))
             withStarting[network] = services = [.. networks[network].Keys.Select(n => After(TaskNames.StartingPrefix, n)).OfType<string>()];
-        foreach (var service in services)
-        {
-            var (serving, starting) = (Find(TaskNames.Prefix + service), Find(TaskNames.StartingPrefix + service));
-            if (serving.Any(tasks.Contains) || starting.Any(tasks.Contains))
-                yield return new(TaskNames.Prefix + service, [.. serving.Union(starting)]);
-        }
+        var names = from service in services
+                    let serving = TaskNames.Prefix + service
+                    select new DnsName(serving, [.. Find(serving).Union(Find(TaskNames.StartingPrefix + service))]);
+        return names.SelectMany(name => name.Addresses, (name, address) => (name, address)).ToLookup(one => one.address, one => one.name);
 
         ImmutableArray<IPAddress> Find(string name) =>
             (own.GetValueOrDefault(name) ?? networks[network].GetValueOrDefault(name))?.Addresses ?? [];

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.NetworkInformation;
 using Orchestrator.Runtime.Network;
 using Orchestrator.Shim.Dns;
+using Orchestrator.Tests.Doubles;
 using Orchestrator.Worker.Network;
 using Orchestrator.Worker.Network.Plan;
 
@@ -99,6 +100,25 @@ public sealed class NameViewTests
         var index = Index(file, ["net member-1 12", "net tasks.starting.web 12", $"net {TaskName} 12"]);
         Assert.Equal(TaskName, index.FindReverse(ResolverPlan.Listen(file.Request, "", 0, NoNetworks).Networks, "12.0.0.10.in-addr.arpa"));
     }
+
+    [Fact]
+    public void The_work_for_the_views_of_starting_services_grows_as_their_number_does() => Growth.AssertLinear(count =>
+    {
+        var (template, files, names) = (Container("a", 1, "net"), new List<SandboxFile>(), new List<ServiceName>());
+        foreach (var number in Enumerable.Range(0, count))
+        {
+            var address = new IPAddress([10, 0, (byte)(number >> 8), (byte)number]);
+            names.Add(new("net", $"tasks.starting.s{number}", [address]));
+            files.Add(template with
+            {
+                Request = template.Request with { Id = $"c{number}" },
+                Sandbox = template.Sandbox with { Endpoints = [template.Sandbox.Endpoints[0] with { Address = address }] },
+            });
+        }
+
+        return () => Assert.Equal(
+            count, ResolverPlan.Names(new() { Version = 1, Names = [.. names] }, files, NoNetworks).Networks.Count(one => one.IsView));
+    });
 
     private static SandboxFile Replica()
     {
