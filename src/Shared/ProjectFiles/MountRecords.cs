@@ -22,16 +22,22 @@ public static class MountRecords
         var names = volumes.Select(volume => volume.Source!).ToHashSet(StringComparer.Ordinal);
         var former = stored.Select(record => record with { Users = [.. record.Users.Where(user => !present.Contains(user.Service))] })
             .ToList();
+        var formerByKey = former.ToLookup(record => record.Key, StringComparer.Ordinal);
+        var storedByVolume = stored.ToLookup(record => record.Volume, StringComparer.Ordinal);
         var mounted = services.SelectMany(service => service.Mounts.InContainer(), (service, mount) => From(service.Name, mount))
-            .OfType<MountRecord>().Select(record => WithFormerWriter(record, stored))
+            .OfType<MountRecord>().Select(record => WithFormerWriter(record, storedByVolume[record.Volume]))
             .GroupBy(record => record.Key, StringComparer.Ordinal).OrderBy(same => same.Key, StringComparer.Ordinal)
-            .Select(same => Join([.. same], former.Find(record => record.Key == same.Key))).ToList();
-        var kept = former.Where(MayHaveData).Where(record => !mounted.Exists(other => IsOfSameData(other, record)))
-            .Select(record => record with { HeldBack = null });
+            .Select(same => Join([.. same], formerByKey[same.Key].FirstOrDefault())).ToList();
+        var mountedKeys = mounted.Select(record => record.Key).ToHashSet(StringComparer.Ordinal);
+        var mountedVolumes = mounted.Select(record => record.Volume).OfType<string>().ToHashSet(StringComparer.Ordinal);
+        var kept = former.Where(MayHaveData).Where(record => !IsMounted(record)).Select(record => record with { HeldBack = null });
         List<MountRecord> records = [.. mounted, .. kept.DistinctBy(record => record.Key, StringComparer.Ordinal)];
         var unlisted = volumes.InContainer()
             .ExceptBy(records.SelectMany(record => ListVolumes(record, names.Contains)), volume => volume.Source!);
         return [.. records, .. unlisted.Select(volume => From("", volume)).OfType<MountRecord>().Select(one => one with { Users = [] })];
+
+        bool IsMounted(MountRecord record) =>
+            mountedKeys.Contains(record.Key) || (record.Volume is { } volume && mountedVolumes.Contains(volume));
 
         bool MayHaveData(MountRecord record) => record.Kind == MountKind.NodePath
             ? record.Users.Any(user => !user.ReadOnly) && PlacementGroup.List(volumes).Any()
@@ -84,16 +90,15 @@ public static class MountRecords
     }
 
     /// <param name="mount">The record of one mount.</param>
-    private static MountRecord WithFormerWriter(MountRecord mount, IReadOnlyList<MountRecord> stored)
+    /// <param name="stored">The stored records of its volume.</param>
+    private static MountRecord WithFormerWriter(MountRecord mount, IEnumerable<MountRecord> stored)
     {
         if (mount is not { Volume: not null, Users: [{ ReadOnly: true } reader] })
             return mount;
-        var wasWriter = stored.Where(record => record.Volume == mount.Volume).SelectMany(record => record.Users)
+        var wasWriter = stored.SelectMany(record => record.Users)
             .Where(user => user.Service == reader.Service && user.Target == reader.Target).Any(user => user.MayHaveWritten);
         return mount with { Users = [reader with { WasWriter = wasWriter }] };
     }
-
-    private static bool IsOfSameData(MountRecord a, MountRecord b) => a.Key == b.Key || (a.Volume is not null && a.Volume == b.Volume);
 
     /// <summary>No mount says what the file has called a node's path or a named volume, so the stored record does.</summary>
     private static MountRecord Join(List<MountRecord> mounts, MountRecord? stored)
