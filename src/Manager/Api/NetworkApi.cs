@@ -31,7 +31,7 @@ internal sealed class NetworkApi(ClusterAccess access, IHostNetworks host)
         filters.Check("type", "builtin", "custom");
         var dangling = filters.Boolean("dangling");
         return [.. networks.Where(n =>
-            filters.Any("id", id => n.Id.Value.StartsWith(id, StringComparison.Ordinal))
+            filters.Prefix("id", n.Id.Value)
             && filters.Any("name", name => n.Name.Contains(name, StringComparison.Ordinal))
             && filters.Any("driver", driver => driver == n.Driver)
             && filters.Any("scope", scope => scope == n.Scope)

@@ -30,8 +30,8 @@ internal sealed class NodeApi(ClusterAccess access)
     }
 
     internal static bool Matches(Node node, ApiFilters filters) =>
-        filters.Any("id", id => node.Id.Value.StartsWith(id, StringComparison.Ordinal))
-        && filters.Any("name", name => (node.Description?.Hostname ?? "").StartsWith(name, StringComparison.Ordinal))
+        filters.Prefix("id", node.Id.Value)
+        && filters.Prefix("name", node.Description?.Hostname ?? "")
         && filters.Labels("label", node.Description?.Engine.Labels ?? node.Spec.Labels)
         && filters.Labels("node.label", node.Spec.Labels)
         && filters.Any("role", role => role == (node.Spec.Role == NodeRole.Manager ? "manager" : "worker"))

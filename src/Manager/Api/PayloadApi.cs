@@ -39,8 +39,8 @@ internal sealed class PayloadApi(ClusterAccess access)
     internal static IReadOnlyList<T> Filter<T>(IEnumerable<T> all, ApiFilters filters) where T : StoredPayload =>
     [
         .. all.Where(p =>
-            filters.Any("id", id => p.Id.StartsWith(id, StringComparison.Ordinal))
-            && filters.Any("name", name => p.Content.Name.StartsWith(name, StringComparison.Ordinal))
+            filters.Prefix("id", p.Id)
+            && filters.Prefix("name", p.Content.Name)
             && filters.Any("names", name => p.Content.Name == name)
             && filters.Labels("label", p.Content.Labels)),
     ];

@@ -48,8 +48,8 @@ internal sealed class ServiceApi(ClusterAccess access, PinImage pin)
     }
 
     internal static bool Matches(Service service, ApiFilters filters) => !service.PendingDelete
-        && filters.Any("id", id => service.Id.Value.StartsWith(id, StringComparison.Ordinal))
-        && filters.Any("name", name => service.Spec.Name.StartsWith(name, StringComparison.Ordinal))
+        && filters.Prefix("id", service.Id.Value)
+        && filters.Prefix("name", service.Spec.Name)
         && filters.Labels("label", service.Spec.Labels)
         && filters.Any("mode", mode => mode == ModeName(service.Spec.Mode))
         && filters.Any("runtime", runtime => runtime == "container");

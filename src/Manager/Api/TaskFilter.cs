@@ -49,7 +49,7 @@ internal sealed class TaskFilter
     /// <remarks>Tasks have no labels of their own: the filter <c>label</c> matches those of their service.</remarks>
     internal bool Matches(ServiceTask task) => filters.Values.Count == 0
         || (MayMatch(task.ServiceId)
-            && filters.Any("id", id => task.Id.Value.StartsWith(id, StringComparison.Ordinal))
+            && filters.Prefix("id", task.Id.Value)
             && filters.Any("name", name => TaskText.Name(task).StartsWith(name, StringComparison.Ordinal))
             && (!filters.Has("node") || Nodes.Contains(task.NodeId))
             && filters.Any("desired-state", wanted => wanted == DesiredName(TaskApi.Desired(task)))

@@ -6,8 +6,13 @@ namespace Orchestrator.Shared.Http;
 public sealed class ApiFilters
 {
     private readonly IReadOnlyDictionary<string, IReadOnlyList<string>> values;
+    private readonly Dictionary<string, HashSet<string>> sets;
 
-    private ApiFilters(IReadOnlyDictionary<string, IReadOnlyList<string>> values) => this.values = values;
+    private ApiFilters(IReadOnlyDictionary<string, IReadOnlyList<string>> values)
+    {
+        this.values = values;
+        sets = values.ToDictionary(filter => filter.Key, filter => filter.Value.ToHashSet(StringComparer.Ordinal), StringComparer.Ordinal);
+    }
 
     /// <summary>No filter: everything matches.</summary>
     public static readonly ApiFilters None = new(new Dictionary<string, IReadOnlyList<string>>(StringComparer.Ordinal));
@@ -59,6 +64,24 @@ public sealed class ApiFilters
 
     /// <summary>True when the filter is absent or one of its values is accepted.</summary>
     public bool Any(string name, Func<string, bool> accepts) => !this.values.TryGetValue(name, out var values) || values.Any(accepts);
+
+    /// <summary>
+    /// True when the filter is absent or the text begins with one of its values. The wait for a stack names each of its services, so the
+    /// cost does not grow with the number of values.
+    /// </summary>
+    public bool Prefix(string name, string text)
+    {
+        if (!sets.TryGetValue(name, out var wanted))
+            return true;
+        var lookup = wanted.GetAlternateLookup<ReadOnlySpan<char>>();
+        for (var length = text.Length; length >= 0; length--)
+        {
+            if (lookup.Contains(text.AsSpan(0, length)))
+                return true;
+        }
+
+        return false;
+    }
 
     /// <summary>True when the filter is absent or all of its values are accepted: how labels are matched.</summary>
     public bool All(string name, Func<string, bool> accepts) => !this.values.TryGetValue(name, out var values) || values.All(accepts);

@@ -26,6 +26,15 @@ public sealed class ApiPartsTests
     }
 
     [Theory]
+    [InlineData("{}", true)]
+    [InlineData("""{"id":["abc"]}""", true)]
+    [InlineData("""{"id":["x","ab"]}""", true)]
+    [InlineData("""{"id":[""]}""", true)]
+    [InlineData("""{"id":["abcd","bc","AB"]}""", false)]
+    public void A_prefix_filter_matches_a_text_that_begins_with_one_of_its_values(string text, bool matches) =>
+        Assert.Equal(matches, ApiFilters.Parse(text, "id").Prefix("id", "abc"));
+
+    [Theory]
     [InlineData("""{"colour":["red"]}""", "invalid filter 'colour'")]
     [InlineData("""["red"]""", "not a JSON object of lists")]
     [InlineData("""{"label":"red"}""", "not a JSON object of lists")]
