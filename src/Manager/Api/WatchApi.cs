@@ -9,6 +9,7 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Shared.Verdicts;
 
 namespace Orchestrator.Manager.Api;
 
@@ -124,7 +125,8 @@ internal sealed class WatchApi(ClusterAccess access, TimeProvider time)
             }
 
             known = state;
-            await Task.Delay(MinSendInterval, time, stop);
+            var progressing = state.Verdicts.Values.Count(verdict => verdict?.State == VerdictState.Progressing);
+            await Task.Delay(VerdictPace.Interval(MinSendInterval, progressing), time, stop);
             await Task.WhenAny(
                 next, Task.Delay(filters is { WithProblems: false, Change: null } ? RolePollInterval : ProblemInterval, time, stop));
         }

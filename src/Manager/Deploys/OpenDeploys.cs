@@ -4,6 +4,7 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Shared.Verdicts;
 
 namespace Orchestrator.Manager.Deploys;
 
@@ -43,13 +44,14 @@ internal sealed class OpenDeploys(ProblemFinder finder, TimeProvider time, IdSou
             var verdicts = finder.Judge(own.Concat(DeployFailurePlan.AwaitedDependencies(state, own)).Select(s => s.Id).Distinct(), scope);
             var seenAt = time.GetUtcNow();
             var isMigrating = own.Exists(s => Migrations.Includes(state, s) && state.Tasks.OfService(s.Id).Any(Migrations.MayBeRunning));
-            if (deploy.Phase == DeployPhase.AwaitingOperator || isMigrating
-                || verdicts.Values.Any(verdict => verdict.State == VerdictState.Progressing))
+            var progressing = verdicts.Values.Count(verdict => verdict.State == VerdictState.Progressing);
+            if (deploy.Phase == DeployPhase.AwaitingOperator || isMigrating || progressing > 0)
                 step.BusyAt = seenAt;
             var findings = new StepFindings(scope, verdicts, seenAt - step.Began) { Idle = seenAt - step.BusyAt };
             if (DeployPlan.Plan(state, deploy, findings, now, ids) is { } command)
                 commands.Add(command);
-            step.DueAt = now + (deploy.Phase is DeployPhase.Holding or DeployPhase.Updating ? Interval : IdleInterval);
+            var isBusy = deploy.Phase is DeployPhase.Holding or DeployPhase.Updating;
+            step.DueAt = now + (isBusy ? VerdictPace.Interval(Interval, progressing) : IdleInterval);
         }
 
         return new(commands, steps.Count == 0 ? null : steps.Values.Min(step => step.DueAt));

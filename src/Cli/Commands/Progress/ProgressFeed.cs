@@ -4,6 +4,7 @@ using Orchestrator.Cli.Commands.Volumes;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Verdicts;
 
 namespace Orchestrator.Cli.Commands.Progress;
 
@@ -73,7 +74,8 @@ internal sealed class ProgressFeed(
         var expectsVerdict = opening is not null && Lines.Count == 0;
         if (expectsVerdict)
             await call.Client.PrefetchAsync(verdictRequests, stop); // asks again only if the responses have become old
-        await Watch.WaitForChangeAsync(expectsVerdict ? TimeSpan.Zero : PollInterval, call.Shell.Time, stop);
+        var interval = VerdictPace.Interval(PollInterval, Lines.Count(line => line.State == VerdictState.Progressing));
+        await Watch.WaitForChangeAsync(expectsVerdict ? TimeSpan.Zero : interval, call.Shell.Time, stop);
         if (Removed is not null)
             return;
         var mayHaveOldVolumes = Lines.Count > 0 && !IsOver;
