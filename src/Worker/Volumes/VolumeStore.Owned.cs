@@ -41,6 +41,25 @@ public sealed partial class VolumeStore
             return [.. entries.Values.Where(e => e.Volume?.Kept?.Volume == name).Select(View)];
     }
 
+    /// <summary>In the order of their names.</summary>
+    internal IReadOnlyList<VolumeView> List(Func<StoredVolume, bool> isWanted)
+    {
+        lock (guard)
+        {
+            var wanted = entries.Values.Where(entry => entry.Volume is { } volume && isWanted(volume));
+            return [.. wanted.OrderBy(entry => entry.Volume!.Name, StringComparer.Ordinal).Select(View)];
+        }
+    }
+
+    internal bool HasVolumes
+    {
+        get
+        {
+            lock (guard)
+                return entries.Values.Any(entry => entry.Volume is not null);
+        }
+    }
+
     /// <summary>The sum of <see cref="IVolumeGuard.FrozenTime"/> over these volumes.</summary>
     internal TimeSpan FrozenTime(IEnumerable<string> names) =>
         Guards.IsEmpty ? TimeSpan.Zero : TimeSpan.FromTicks(names.Sum(name => Guards.GetValueOrDefault(name)?.FrozenTime.Ticks ?? 0));

@@ -227,11 +227,7 @@ public sealed partial class VolumeStore(VolumeStoreOptions options)
         stop);
 
     /// <summary>Every volume that this host knows, by name: without those that only a plugin knows.</summary>
-    internal IReadOnlyList<VolumeView> List()
-    {
-        lock (guard)
-            return [.. entries.Values.Where(e => e.Volume is not null).OrderBy(e => e.Volume!.Name, StringComparer.Ordinal).Select(View)];
-    }
+    internal IReadOnlyList<VolumeView> List() => List(_ => true);
 
     /// <summary>The names of the drivers that this host has now.</summary>
     internal async Task<IReadOnlyList<string>> DriversAsync(CancellationToken stop) =>

@@ -42,15 +42,15 @@ internal sealed class VolumeInventory
             if (Refresh())
                 changed();
             await Task.Delay(MinInterval, time, stop);
-            await store.Changed.UntilAsync(() => store.EventCount != seen, store.List().Count > 0 ? PollInterval : null, time, stop);
+            await store.Changed.UntilAsync(() => store.EventCount != seen, store.HasVolumes ? PollInterval : null, time, stop);
         }
     }
 
     /// <summary>Returns whether <see cref="Current"/> has changed.</summary>
     internal bool Refresh()
     {
-        var all = store.List();
-        var volumes = all.Where(view => view.Volume is { IsDirectory: true, Owner: null, Kept: null }).ToList();
+        var all = store.List(MayBeListed);
+        var volumes = all.Where(view => view.Volume.IsDirectory).ToList();
         var plain = volumes.Where(view => !view.IsAnonymous).Select(Describe)
             .OrderByDescending(volume => (volume.HasFiles, volume.CreatedAt)).Take(NodeVolumes.MaxPlain).ToList();
         var users = volumes.Where(view => view.IsAnonymous).SelectMany(view => view.Users).Select(serviceOf).OfType<string>()
@@ -65,6 +65,8 @@ internal sealed class VolumeInventory
             : new() { Plain = plain, AnonymousUsers = users, Devices = devices };
         return true;
     }
+
+    private static bool MayBeListed(StoredVolume volume) => volume is { IsDirectory: false } or { Owner: null, Kept: null };
 
     private static PlainVolume Describe(VolumeView view) => new()
     {
