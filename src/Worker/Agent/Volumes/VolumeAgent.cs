@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Metrics;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.SharedFolders;
 using Orchestrator.Worker.Agent.Replication;
@@ -269,14 +268,9 @@ public sealed class VolumeAgent
                 var runner = runners.GetValueOrDefault(name) ?? new VolumeRunner(name, services);
                 if (KeepsSources && !role.IsPrimary && runner.Context.Newest is { IsPrimary: true, Record.Move.IsFinal: true })
                     continue;
-                var isSame = runner.Context.Newest is { } known && known.Node == role.Node
-                    && ModelJson.Digest(known.Assignment) == ModelJson.Digest(role.Assignment);
                 if (role.FormerCopies.Any(copy => copy.KeptAs is null))
                     services.Reporter.Forget(name);
-                if (isSame)
-                    runner.Changed();
-                else
-                    runner.Context.Newest = role;
+                runner.Assign(role);
                 Add(runner);
             }
 

@@ -20,6 +20,13 @@ internal sealed record VolumeRole(NodeId Node, VolumeAssignment Assignment)
 
     internal bool NeedsLease => IsPrimary && Record.NeedsLease;
 
+    /// <summary>The volume is active here, and no copy, move or failover ties its steps to the records of other volumes.</summary>
+    internal bool IsSettled => IsPrimary && Record is
+    {
+        IsActive: true, Standbys.Count: 0, FormerCopies.Count: 0, Move: null, Restore: null, Share: null,
+        Origin.Kind: not VolumeOriginKind.Failover,
+    };
+
     internal IEnumerable<FormerCopy> FormerCopies => Record.FormerCopies.Where(copy => copy.Node == Node);
 
     /// <summary>The leader's pending order to keep a copy that may be the last one.</summary>

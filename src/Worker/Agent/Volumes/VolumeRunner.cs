@@ -1,6 +1,7 @@
 using Orchestrator.Runtime.Wire;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Shared.Volumes;
 using Orchestrator.Worker.Agent.Backups;
@@ -26,6 +27,7 @@ internal sealed class VolumeRunner : IVolumeGuard
     private readonly RestoreDownloader downloader;
     private readonly VolumeStepExecutor steps;
     private volatile Jobs? jobs;
+    private (VolumeRole Role, string Digest)? assigned;
 
     internal VolumeRunner(string name, VolumeServices services)
     {
@@ -122,6 +124,19 @@ internal sealed class VolumeRunner : IVolumeGuard
 
     public void Changed() => volume.Wake();
 
+    /// <summary>
+    /// Takes the volume's role from a message. A message has all volumes of the node, so most roles in it are unchanged. The agent calls
+    /// this under its lock.
+    /// </summary>
+    internal void Assign(VolumeRole role)
+    {
+        var digest = ModelJson.Digest(role.Assignment);
+        if (volume.Newest is not { } known || known.Node != role.Node || DigestOf(known) != digest)
+            (assigned, volume.Newest) = ((role, digest), role);
+        else if (!role.IsSettled)
+            volume.Wake();
+    }
+
     /// <summary>Runs until the node has no role in the volume and nothing is left to do, or until cancelled.</summary>
     internal async Task RunAsync(VolumePeerConnect connect, CancellationToken stop)
     {
@@ -160,6 +175,13 @@ internal sealed class VolumeRunner : IVolumeGuard
     }
 
     private bool IsShared => volume.Newest is { IsPrimary: true, Record.Share: not null };
+
+    private string DigestOf(VolumeRole known)
+    {
+        if (!ReferenceEquals(assigned?.Role, known))
+            assigned = (known, ModelJson.Digest(known.Assignment)); // the last daemon has stored it
+        return assigned!.Value.Digest;
+    }
 
     private bool WentBack(VolumeRole role) => role.HasStandbys && volume.FindNewer(role, Local?.Owner).Count > 0;
 
