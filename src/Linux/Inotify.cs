@@ -4,13 +4,24 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Orchestrator.Linux;
 
+/// <summary>The changes that the watch of a directory reports. The values are masks of inotify(7).</summary>
+public enum DirectoryEvents
+{
+    /// <summary>A file in it is written, created or moved in: IN_MODIFY, IN_MOVED_TO and IN_CREATE.</summary>
+    Writes = 0x2 | 0x80 | 0x100,
+
+    /// <summary>
+    /// The directory or an entry appears, moves, goes or gets other attributes: IN_ATTRIB, IN_MOVE, IN_CREATE, IN_DELETE, IN_DELETE_SELF
+    /// and IN_MOVE_SELF.
+    /// </summary>
+    Entries = 0x4 | 0xc0 | 0x100 | 0x200 | 0x400 | 0x800,
+}
+
 /// <summary>Reports changes of files, inotify(7).</summary>
 public sealed partial class Inotify : IDisposable
 {
     private const int CloseOnExec = 0x80000;
     private const uint Modified = 0x2;
-    private const uint MovedTo = 0x80;
-    private const uint Created = 0x100;
     private const int HeaderLength = 16;
 
     private readonly SafeFileHandle descriptor;
@@ -23,12 +34,12 @@ public sealed partial class Inotify : IDisposable
     }
 
     /// <summary>
-    /// Watches for files that are written, created in or moved into a directory. Returns the number that identifies the watch in events;
-    /// the same directory gets the same number again.
+    /// Returns the number that identifies the watch in events. The same directory gets the same number again, and then reports the
+    /// events of the last call.
     /// </summary>
-    public int WatchDirectory(string path)
+    public int WatchDirectory(string path, DirectoryEvents events)
     {
-        var watch = inotify_add_watch(descriptor, path, Modified | MovedTo | Created);
+        var watch = inotify_add_watch(descriptor, path, (uint)events);
         return watch >= 0 ? watch : throw LinuxException.Last($"inotify_add_watch {path}");
     }
 

@@ -89,7 +89,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
         LogArchive = new(Path.Combine(agentRoot, "logs"), logs.CreateLogger<ContainerHost>());
         Folders = new(Volumes, images.Files, () => Containers!.Snapshots(), options.Time, logs.CreateLogger<ContainerHost>())
         {
-            Conditions = conditions,
+            Conditions = conditions, Directories = () => Containers!.Directories,
         };
         var services = options.Wrap(new ContainerServices
         {

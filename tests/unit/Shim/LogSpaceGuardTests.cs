@@ -5,6 +5,7 @@ using Orchestrator.Linux;
 using Orchestrator.Runtime;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shim.Logs;
+using Orchestrator.Worker.Engine;
 using Orchestrator.Worker.Engine.Containers.Logs;
 
 namespace Orchestrator.Tests.Unit.Shim;
@@ -82,7 +83,7 @@ public sealed class LogSpaceGuardTests : IDisposable
 
     private static async Task<List<string>> ReadAsync(LogTarget target)
     {
-        using var watch = new LogWatch();
+        using var watch = new DirectoryWatch();
         return await LogReader.ReadAsync(target.Path, new LogQuery(), watch, Task.CompletedTask, CancellationToken.None)
             .Select(record => Encoding.UTF8.GetString(record.Line.Span)).ToListAsync(TestContext.Current.CancellationToken);
     }

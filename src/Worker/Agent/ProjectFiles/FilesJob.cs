@@ -3,6 +3,7 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Shared.Volumes;
 using Orchestrator.Worker.Agent.Volumes;
+using Orchestrator.Worker.Engine;
 using Orchestrator.Worker.Engine.ProjectFiles;
 
 namespace Orchestrator.Worker.Agent.ProjectFiles;
@@ -10,21 +11,16 @@ namespace Orchestrator.Worker.Agent.ProjectFiles;
 /// <summary>The primary's job for <see cref="VolumeFiles"/>. It then looks for the first write, which makes the volume data.</summary>
 internal sealed class FilesJob(ActiveVolume volume)
 {
-    /// <summary>A pause is this many times as long as the faster of the last two scans. A single slow one delays no report.</summary>
-    private const int PauseFactor = 50;
-
     /// <summary>Most programs write soon after their start, so the interval begins short, and grows to its limit in half an hour.</summary>
     private const int AgeDivisor = 1000;
 
     private static readonly TimeSpan MinInterval = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan MaxInterval = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(30);
 
     /// <summary>Each attempt may fill the disk for an instant. A new deploy repeats the order at once.</summary>
     private static readonly Backoff Retry = new() { First = TimeSpan.FromSeconds(2), Max = TimeSpan.FromMinutes(5) };
 
     private readonly VolumeServices services = volume.Context.Services;
-    private TimeSpan lastScan;
 
     private OwnedVolume Record => volume.Role.Record;
 
@@ -78,8 +74,8 @@ internal sealed class FilesJob(ActiveVolume volume)
 
         if (status.Conflicts.Count == 0)
             return;
-        for (var scan = services.Time.GetTimestamp(); await folder.DiffersAsync(order.Stack, status.Conflicts, stop);)
-            scan = await PauseAsync(MaxInterval, scan, stop);
+        for (var pace = new ScanPace(services.Time); await folder.DiffersAsync(order.Stack, status.Conflicts, stop);)
+            await pace.PauseAsync(MaxInterval, watch: null, stop);
         volume.Report(observed => observed with { Files = status with { Conflicts = [] } });
     }
 
@@ -87,14 +83,32 @@ internal sealed class FilesJob(ActiveVolume volume)
     {
         if (Record.IsMovableGroup)
             return;
-        var began = services.Time.GetTimestamp();
-        for (var scan = began; Record.Status.IsWritten != true && volume.Observed.IsWritten != true;)
+        var (began, pace, mayBeEmpty) = (services.Time.GetTimestamp(), new ScanPace(services.Time), Record.NodePath is null);
+        while (Record.Status.IsWritten != true && volume.Observed.IsWritten != true)
         {
+            using var watch = mayBeEmpty ? WatchEmpty(folders) : null;
+            mayBeEmpty = watch is not null;
             var isWritten = await ObserveAsync(folders, stop);
             if (isWritten is not null && isWritten != volume.Observed.IsWritten)
                 volume.Report(observed => observed with { IsWritten = isWritten });
+            if (isWritten == true)
+                return;
             var ticks = Math.Clamp(services.Time.GetElapsedTime(began).Ticks / AgeDivisor, MinInterval.Ticks, MaxInterval.Ticks);
-            scan = await PauseAsync(Record.IsUsed ? TimeSpan.FromTicks(ticks) : MaxInterval, scan, stop);
+            await pace.PauseAsync(Record.IsUsed ? TimeSpan.FromTicks(ticks) : MaxInterval, watch, stop);
+        }
+    }
+
+    /// <summary>Null if only scans can find the first write.</summary>
+    private DirectorySubscription? WatchEmpty(FolderVolumes folders)
+    {
+        try
+        {
+            return folders.WatchEmpty(Record.Name);
+        }
+        catch (IOException refused)
+        {
+            services.Log.VolumeNotWatched(Record.Name, refused.Message);
+            return null;
         }
     }
 
@@ -113,16 +127,5 @@ internal sealed class FilesJob(ActiveVolume volume)
             services.Log.VolumeJobFailed(Record.Name, "the search for writes", unreadable.Message);
             return true;
         }
-    }
-
-    /// <param name="scan">The timestamp at which the last scan began.</param>
-    /// <returns>The timestamp after the pause.</returns>
-    private async Task<long> PauseAsync(TimeSpan interval, long scan, CancellationToken stop)
-    {
-        var took = services.Time.GetElapsedTime(scan);
-        var pause = interval + ((took < lastScan ? took : lastScan) * PauseFactor);
-        lastScan = took;
-        await Task.Delay(pause < MaxPause ? pause : MaxPause, services.Time, stop);
-        return services.Time.GetTimestamp();
     }
 }

@@ -48,6 +48,9 @@ internal static partial class OwnedVolumeLog
     [LoggerMessage(58, LogLevel.Information, "Writes to volume {Name} are not tracked, so copies read its changed files in full: {Reason}")]
     public static partial void WritesNotTracked(this ILogger log, string name, string reason);
 
+    [LoggerMessage(75, LogLevel.Information, "Volume {Name} is scanned for its first write, because it cannot be watched: {Reason}")]
+    public static partial void VolumeNotWatched(this ILogger log, string name, string reason);
+
     [LoggerMessage(45, LogLevel.Warning, "Volume {Name}: {Work} failed, and will be tried again: {Reason}")]
     public static partial void VolumeJobFailed(this ILogger log, string name, string work, string reason);
 

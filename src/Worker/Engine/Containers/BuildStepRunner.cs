@@ -140,7 +140,7 @@ internal sealed class BuildStepRunner(ContainerServices services, string scratch
     private async Task<int> FollowAsync(BuildStep step, string log, BuildOutput output, CancellationToken stop)
     {
         using var running = new RunningStep(services, step);
-        using var watch = new LogWatch();
+        using var watch = new DirectoryWatch();
         using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var exit = ExitAsync(step.Id, ends.Token);
         await foreach (var record in LogReader.ReadAsync(log, new LogQuery { Follow = true }, watch, exit, stop))

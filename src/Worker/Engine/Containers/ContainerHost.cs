@@ -31,13 +31,14 @@ public sealed class ContainerHost : IAsyncDisposable
     public ContainerHost(ContainerServices services)
     {
         this.services = services;
-        (creation, forwarding) = (new ContainerCreator(services, index), new LogForwarding(services, new LogWatch()));
+        (creation, forwarding) = (new ContainerCreator(services, index), new LogForwarding(services, new DirectoryWatch()));
         Execs = new ExecService(services, index);
         (Content, Usage) = (new ContainerContent(services, index), new UsageReader(services, index));
     }
 
     internal ContainerMetrics Metrics => services.Metrics;
     internal MemoryUsers Memory => new(services, index, Execs);
+    internal DirectoryWatch Directories => forwarding.Watch;
     internal TaskClaims Claims { get; } = new();
     internal ReplicaContainers Replicas => new(index);
     internal EndedContainers Ended => new(index, Claims);

@@ -21,10 +21,17 @@ public sealed class FolderVolumes(
 
     public NodeConditions? Conditions { get; init; }
 
+    /// <summary>Null: the kernel reports no changes of volumes.</summary>
+    internal Func<DirectoryWatch>? Directories { get; init; }
+
     internal FolderVolume this[string name] => volumes.GetOrAdd(name, key => new(key, store, images, time, log));
 
     /// <summary>Called when the volume has left this node.</summary>
     internal void Forget(string name) => volumes.TryRemove(name, out _);
+
+    /// <inheritdoc cref="EmptyTreeWatch.Begin"/>
+    internal DirectorySubscription? WatchEmpty(string name) =>
+        Directories is null ? null : EmptyTreeWatch.Begin(Directories(), store.MountpointOf(name));
 
     /// <summary>The running containers with their binds of a path of the host, or of one above or below it.</summary>
     internal IEnumerable<(string Container, string Source, bool Writes)> ListBinds(string path) =>

@@ -11,7 +11,7 @@ namespace Orchestrator.Worker.Engine.Containers.Forwarding;
 /// Sends one container's log to its destination. It reads the files that the shim writes, so the container never waits for a receiver.
 /// Lines that could not be sent stay in the files, also while no daemon runs. After a crash a few lines may be sent twice.
 /// </summary>
-internal sealed class LogForwarder(string id, LogDestination destination, LogPaths paths, LogWatch watch, LoopServices services)
+internal sealed class LogForwarder(string id, LogDestination destination, LogPaths paths, DirectoryWatch watch, LoopServices services)
 {
     private const int MaxLinesPerCheckpoint = 1000;
 

@@ -1,13 +1,12 @@
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Validation;
-using Orchestrator.Worker.Engine.Containers.Logs;
 using Orchestrator.Worker.Engine.Containers.Plan;
 
 namespace Orchestrator.Worker.Engine.Containers.Forwarding;
 
 /// <summary>The forwarders of this host's containers, one for each whose log driver sends lines elsewhere.</summary>
-internal sealed class LogForwarding(ContainerServices services, LogWatch watch) : IAsyncDisposable
+internal sealed class LogForwarding(ContainerServices services, DirectoryWatch watch) : IAsyncDisposable
 {
     /// <summary>
     /// The maximum time that a removal waits until the rest of the log is sent. It does not wait for a destination that cannot be reached.
@@ -19,7 +18,7 @@ internal sealed class LogForwarding(ContainerServices services, LogWatch watch) 
     private bool closing;
 
     /// <summary>Notifies the readers that follow a log on this host.</summary>
-    internal LogWatch Watch => watch;
+    internal DirectoryWatch Watch => watch;
 
     private sealed record Running(LogForwarder Forwarder, string Address, CancellationTokenSource Stop, Task Done);
 

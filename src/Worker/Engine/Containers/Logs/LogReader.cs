@@ -13,7 +13,7 @@ internal static class LogReader
     /// <param name="ended">Completes when nothing more will be written; a follower then reads to the end and stops.</param>
     /// <param name="codec">The log's format; json-file's by default.</param>
     internal static IAsyncEnumerable<LogRecord> ReadAsync(
-        string path, LogQuery query, LogWatch? watch, Task ended, CancellationToken stop, LogCodec? codec = null)
+        string path, LogQuery query, DirectoryWatch? watch, Task ended, CancellationToken stop, LogCodec? codec = null)
     {
         return query is { Grep: not null, Tail: { } tail } ? ReadLastMatchesAsync(Read, query, tail) : Read(query);
 
@@ -57,7 +57,7 @@ internal static class LogReader
     }
 
     private static async IAsyncEnumerable<LogRecord> ReadLinesAsync(
-        string path, LogQuery query, LogWatch? watch, Task ended, LogCodec codec, [EnumeratorCancellation] CancellationToken stop)
+        string path, LogQuery query, DirectoryWatch? watch, Task ended, LogCodec codec, [EnumeratorCancellation] CancellationToken stop)
     {
         var search = query.Grep is { } text ? new LogSearch(text) : null;
         // Subscribe before the first read, so that no later change is missed.
@@ -106,7 +106,7 @@ internal static class LogReader
     private static bool IsWanted(LogRecord line, LogQuery query, LogSearch? search) =>
         (line.Stream == "stdout" ? query.Stdout : query.Stderr) && !(line.Time < query.Since) && search?.IsIn(line.Line.Span) != false;
 
-    internal static async Task WaitAsync(LogSubscription changes, Task ended, CancellationToken stop)
+    internal static async Task WaitAsync(DirectorySubscription changes, Task ended, CancellationToken stop)
     {
         var changed = changes.Changed.WaitToReadAsync(stop).AsTask();
         var first = await Task.WhenAny(changed, ended);

@@ -8,8 +8,8 @@ using Orchestrator.Runtime.Logs;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Validation;
 using Orchestrator.Shim.Logs;
+using Orchestrator.Worker.Engine;
 using Orchestrator.Worker.Engine.Containers.Forwarding;
-using Orchestrator.Worker.Engine.Containers.Logs;
 
 namespace Orchestrator.Tests.Unit.Worker.Engine.Containers.Forwarding;
 
@@ -19,7 +19,7 @@ public sealed class LogForwarderTests : IDisposable
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
 
     private readonly string directory = Directory.CreateTempSubdirectory("orch-unit-send-").FullName;
-    private readonly LogWatch watch = new();
+    private readonly DirectoryWatch watch = new();
     private int written;
 
     private LogTarget Target =>

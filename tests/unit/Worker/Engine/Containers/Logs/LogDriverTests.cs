@@ -6,6 +6,7 @@ using Orchestrator.Runtime;
 using Orchestrator.Runtime.Logs;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shim.Logs;
+using Orchestrator.Worker.Engine;
 using Orchestrator.Worker.Engine.Containers.Logs;
 
 namespace Orchestrator.Tests.Unit.Worker.Engine.Containers.Logs;
@@ -15,7 +16,7 @@ public sealed class LogDriverTests : IDisposable
 {
     private static readonly DateTimeOffset Start = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
     private readonly string directory = Directory.CreateTempSubdirectory("orch-unit-log-").FullName;
-    private readonly LogWatch watch = new();
+    private readonly DirectoryWatch watch = new();
     private readonly List<string> warnings = [];
 
     private string LogPath => Path.Combine(directory, "x.log");

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Worker.Engine;
 using Orchestrator.Worker.Engine.Containers.Logs;
 
 namespace Orchestrator.Tests.Unit.Worker.Engine.Containers.Logs;
@@ -10,7 +11,7 @@ public sealed class LogReaderTests : IDisposable
 {
     private static readonly DateTimeOffset Start = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
     private readonly string directory = Directory.CreateTempSubdirectory("orch-unit-log-").FullName;
-    private readonly LogWatch watch = new();
+    private readonly DirectoryWatch watch = new();
     private int second;
 
     private string LogPath => Path.Combine(directory, "x.log");

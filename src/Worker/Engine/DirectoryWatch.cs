@@ -2,12 +2,12 @@ using System.Threading.Channels;
 using Orchestrator.Linux;
 using Orchestrator.Shared.Hosting;
 
-namespace Orchestrator.Worker.Engine.Containers.Logs;
+namespace Orchestrator.Worker.Engine;
 
 /// <summary>
-/// Notifies the readers that follow a log when its directory changes. All of them share one inotify instance and one thread.
+/// Notifies the followers of directories, such as the readers of a log, of changes. All of them share one inotify instance and one thread.
 /// </summary>
-internal sealed class LogWatch : IDisposable
+internal sealed class DirectoryWatch : IDisposable
 {
     private readonly Lock guard = new();
     private readonly Dictionary<int, List<Channel<bool>>> followers = [];
@@ -16,27 +16,32 @@ internal sealed class LogWatch : IDisposable
     private int selfWatch = -1;
     private bool closing;
 
-    /// <summary>
-    /// Starts to watch a directory. The channel receives one signal for any number of changes since the last signal was read.
-    /// </summary>
-    internal LogSubscription Subscribe(string directory)
+    /// <summary>Starts to watch for writes in a directory.</summary>
+    internal DirectorySubscription Subscribe(string directory)
     {
-        var signal = Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
+        var subscription = new DirectorySubscription(this);
+        subscription.Add(directory, DirectoryEvents.Writes);
+        return subscription;
+    }
+
+    /// <summary>Returns the number of the watch. All followers of a directory must ask for the same events.</summary>
+    internal int Add(string directory, DirectoryEvents events, Channel<bool> signal)
+    {
         lock (guard)
         {
             ObjectDisposedException.ThrowIf(closing, this);
             inotify ??= new Inotify();
             if (reader is null)
             {
-                reader = new Thread(Dispatch) { IsBackground = true, Name = "log-watch" };
+                reader = new Thread(Dispatch) { IsBackground = true, Name = "directory-watch" };
                 reader.Start();
             }
 
-            var watch = inotify.WatchDirectory(directory);
+            var watch = inotify.WatchDirectory(directory, events);
             if (!followers.TryGetValue(watch, out var list))
                 followers[watch] = list = [];
             list.Add(signal);
-            return new LogSubscription(signal.Reader, () => Unsubscribe(watch, signal));
+            return watch;
         }
     }
 
@@ -50,7 +55,7 @@ internal sealed class LogWatch : IDisposable
             // Adding and removing a watch creates an event that wakes the blocked reader.
             if (running is not null)
             {
-                selfWatch = inotify!.WatchDirectory("/");
+                selfWatch = inotify!.WatchDirectory("/", DirectoryEvents.Writes);
                 inotify.Unwatch(selfWatch);
             }
         }
@@ -59,7 +64,7 @@ internal sealed class LogWatch : IDisposable
         inotify?.Dispose();
     }
 
-    private void Unsubscribe(int watch, Channel<bool> signal)
+    internal void Remove(int watch, Channel<bool> signal)
     {
         lock (guard)
         {
@@ -115,10 +120,23 @@ internal sealed class LogWatch : IDisposable
     }
 }
 
-/// <summary>One follower's subscription to a <see cref="LogWatch"/>.</summary>
-internal sealed class LogSubscription(ChannelReader<bool> changed, Action end) : IDisposable
+/// <summary>One follower's subscription to some directories of a <see cref="DirectoryWatch"/>.</summary>
+internal sealed class DirectorySubscription(DirectoryWatch directories) : IDisposable
 {
-    internal ChannelReader<bool> Changed { get; } = changed;
+    private readonly Channel<bool> signal =
+        Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
 
-    public void Dispose() => end();
+    private readonly List<int> watches = [];
+
+    /// <summary>Has one signal for any number of changes since the last signal was read.</summary>
+    internal ChannelReader<bool> Changed => signal.Reader;
+
+    /// <exception cref="LinuxException">The directory is missing, or the user has no inotify instance or watch left.</exception>
+    internal void Add(string directory, DirectoryEvents events) => watches.Add(directories.Add(directory, events, signal));
+
+    public void Dispose()
+    {
+        foreach (var watch in watches)
+            directories.Remove(watch, signal);
+    }
 }
