@@ -26,6 +26,7 @@ return args switch
     ["history", .. var rest] => HistoryBench.Run(rest),
     ["search", .. var rest] => await SearchBench.RunAsync(rest),
     ["services", .. var rest] => await ServiceStart.RunAsync(rest),
+    ["stacks", .. var rest] => await LargeStackBench.RunAsync(rest),
     ["updates", .. var rest] => await ServiceUpdateRun.RunAsync(rest),
     ["five-hosts", .. var rest] => await FiveHostBench.RunAsync(rest),
     ["traffic", .. var rest] => await UpdateTraffic.RunAsync(rest),
@@ -77,6 +78,7 @@ static int Usage()
           search [MEGABYTES]  service logs --grep in one task's log, beside grep in its file
           history [SERVICES…]  a week of one node's history: time and memory for a minute, its size, and the time to read it
           services [ROUNDS [alone]]  service create → replicas running, beside Docker Swarm (packages: docker.io iproute2)
+          stacks [ROUNDS [SERVICES [all]]]  CPU time of client and daemon for 300 services with volumes, beside 30; the idle daemon
           exec [ROUNDS]       exec true in a running container, beside Docker (package: docker.io)
           commands [ROUNDS]   service ls, ps, exec and run --rm as whole commands, beside Docker's client and daemon (packages: docker.io iproute2)
           updates [ROUNDS [alone]]   rolling update of 30 replicas under requests, beside Docker Swarm (packages: docker.io iproute2 util-linux)
