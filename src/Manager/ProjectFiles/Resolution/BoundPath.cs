@@ -47,8 +47,11 @@ internal sealed record BoundPath(StatedSource Stated, IReadOnlyList<PathUse> Use
     /// <param name="reports">None if the nodes were not asked about the path.</param>
     internal BoundPath At(string nodePath, IReadOnlyList<PathReport> reports, MountContext context)
     {
-        List<(PathReport, PathStatus)> holders =
-            [.. from node in reports from status in node.Paths where status.Path == nodePath select (node, status)];
+        // The hosts of a lab see each other's checkouts, which are deleted after their deploys.
+        var isFetched = nodePath == Source && Stated.Locations is [var only] && only.StartsWith("git:", StringComparison.Ordinal);
+        List<(PathReport, PathStatus)> holders = isFetched
+            ? []
+            : [.. from node in reports from status in node.Paths where status.Path == nodePath select (node, status)];
         var responses = reports.Count(node => node.Problem is null && !node.Withheld.Contains(nodePath));
         var haveAllResponded = responses > 0 && responses == reports.Count;
         return this with

@@ -86,6 +86,7 @@ step('the watch comes with its variable, and deploys the commit', async () => {
     await button(page, 'Watch and deploy').click();
     await see(page, /^Deployed [0-9a-f]+$/);
     assert.deepEqual(await envOf('news_web'), ['MODE=two', 'PASSWORD=first-password']);
+    await orch('service', 'restart', 'news_web'); // the manager has deleted its checkout
     assert.equal(await orch('exec', 'news_web', 'cat', '/app.conf'), 'one');
     await page.getByRole('tab', { name: 'File' }).click();
     await button(page, 'Show passwords and edit').or(page.getByText('The next commit overwrites')).first().click();
