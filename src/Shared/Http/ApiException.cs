@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Changes;
 
 namespace Orchestrator.Shared.Http;
 
@@ -16,5 +17,5 @@ public sealed class ApiException(int status, string message, IReadOnlyList<Probl
     /// A refusal that the parameter <c>force</c> overrides. The flag's sentence is a separate problem, which a form replaces.
     /// </summary>
     public static ApiException NeedsForce(int status, string reason, string remedy) =>
-        new(status, $"{reason}. {remedy}", [new("", reason), new("force", remedy)]);
+        new(status, $"{reason}. {remedy}", [new("", reason), new("", remedy) { Member = ChangePlan.ForceMember }]);
 }

@@ -1,5 +1,6 @@
 // Changes of a node, and the cluster's backup.
 import { get, post, remove } from '../lib/api.js';
+import { needsForce } from '../lib/consent.js';
 import { go } from '../lib/navigation.js';
 import { nodePath } from '../lib/paths.js';
 import { quote } from '../lib/shell.js';
@@ -7,7 +8,7 @@ import { nodeName } from '../lib/tasks.js';
 import { h } from '../lib/view.js';
 import { act, ask, field } from '../parts/dialog.js';
 import { prediction } from '../parts/prediction.js';
-import { needsForce, override } from './override.js';
+import { override } from './override.js';
 
 /** A manager leaves the Raft membership a moment after its demotion, and cannot be removed before. */
 const demotionPolls = 50;

@@ -1,11 +1,6 @@
 // The checkbox that stands for the flag --force in a dialog.
-import { Refusal } from '../lib/api.js';
+import { needsForce, withoutForce } from '../lib/consent.js';
 import { h } from '../lib/view.js';
-
-const isAboutFlag = problem => problem.Where === 'force';
-
-/** Whether the daemon has refused a call that it would accept with `force`. */
-export const needsForce = failure => Boolean(failure.problems?.some(isAboutFlag));
 
 /**
  * Returns { field, explain }. `field()` draws the checkbox, whose value is named `force`; unless it `isShown`, only after a refusal has
@@ -18,8 +13,7 @@ export function override(label, { isShown = false } = {}) {
             if (!needsForce(failure))
                 throw failure;
             isShown = true;
-            const reasons = failure.problems.filter(problem => !isAboutFlag(problem));
-            throw new Refusal(failure.status, `This was refused. To continue anyway, select “${label}”.`, reasons);
+            throw withoutForce(failure, `This was refused. To continue anyway, select “${label}”.`);
         },
     };
 }

@@ -77,7 +77,7 @@ export function open(view) {
                 ]],
                 ['mounts', 'Mounts', mounts],
                 ['history', 'Metrics', history],
-                ['logs', 'Logs', () => log(stackLog(name, services), { range: view.query })],
+                ['logs', 'Logs', () => log(stackLog(name, services))],
                 ['versions', 'Deploys', () => versions(mayDeploy(name))],
                 ['variables', 'Variables', variables],
                 ['file', 'File', () => file(watch)],

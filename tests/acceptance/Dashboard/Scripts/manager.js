@@ -75,7 +75,7 @@ exports.play = (socket, options = {}) => {
             reply(cluster.nodes.find((one) => one.ID === path[1]));
         } else if (path[0] === 'nodes' && request.method === 'DELETE') {
             const message = 'the node has the only up-to-date copy of the volume data';
-            reply({ message, Problems: [{ Where: '', Message: message }, { Where: 'force', Message: 'use "--force"' }] }, 409);
+            reply({ message, Problems: [{ Where: '', Message: message }, { Member: 'Force', Message: 'use "--force"' }] }, 409);
         } else if (url.pathname === '/orch/whoami/scope') {
             reply({ Stacks: ['shop'] });
         } else if (url.pathname === '/orch/routes/logs') {
