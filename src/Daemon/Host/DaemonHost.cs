@@ -372,13 +372,11 @@ public sealed class DaemonHost
 
     private void StartWatchdog()
     {
-        var interval = ServiceWatchdog.Interval(
-            Environment.GetEnvironmentVariable("WATCHDOG_USEC"), Environment.GetEnvironmentVariable("WATCHDOG_PID"), Environment.ProcessId);
-        if (interval is null)
+        if (ServiceWatchdog.ReadInterval() is not { } interval)
             return;
         var ending = new CancellationTokenSource();
         var loop = ServiceWatchdog.RunAsync(
-            interval.Value, limit => ServiceWatchdog.AskAsync(ClusterSocket, limit), () => Notify("WATCHDOG=1"), time, log, ending.Token);
+            interval, limit => ServiceWatchdog.AskAsync(ClusterSocket, limit), () => Notify("WATCHDOG=1"), time, log, ending.Token);
         parts.Add("watchdog", async () =>
         {
             await ending.CancelAsync();

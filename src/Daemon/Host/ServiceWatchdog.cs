@@ -25,6 +25,10 @@ internal static class ServiceWatchdog
             ? TimeSpan.FromMicroseconds(limit / 4.0)
             : null;
 
+    /// <summary>The <see cref="Interval"/> that this process's environment asks for.</summary>
+    internal static TimeSpan? ReadInterval() => Interval(
+        Environment.GetEnvironmentVariable("WATCHDOG_USEC"), Environment.GetEnvironmentVariable("WATCHDOG_PID"), Environment.ProcessId);
+
     /// <param name="probe">Checks whether the daemon responds now. Each call may take until the next one is due.</param>
     /// <param name="notify">Sends the notification.</param>
     internal static async Task RunAsync(TimeSpan interval, Func<CancellationToken, Task<string?>> probe, Action notify, TimeProvider time,

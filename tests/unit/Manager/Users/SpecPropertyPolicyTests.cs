@@ -15,7 +15,7 @@ public sealed class SpecPropertyPolicyTests
     [Theory]
     [InlineData(typeof(StackSpec),
         "Networks Secrets Configs ClusterVolumes Services Prune Removed OnFailure Commit IsProtected VariableUses Paths Inputs "
-        + "ExpireAfter DataFrom")]
+        + "ExpireAfter DataFrom Variables")]
     [InlineData(typeof(SecretSpec), "Driver Name Labels Data Templating")]
     [InlineData(typeof(ConfigSpec), "Name Labels Data Templating")]
     [InlineData(typeof(NetworkCreateRequest),
