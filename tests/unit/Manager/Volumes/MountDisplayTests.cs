@@ -10,6 +10,7 @@ using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Manager.WhatIf;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.ProjectFiles;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Volumes;
@@ -50,7 +51,7 @@ public sealed class MountDisplayTests
         Assert.Equal((409, 2), (call.Status, problems.Count));
         Assert.Contains("app_data", problems[0].ToString(), StringComparison.Ordinal);
         Assert.DoesNotContain("force", problems[0].ToString(), StringComparison.Ordinal);
-        Assert.Equal("force", problems[1].GetProperty("Where").GetString());
+        Assert.Equal(ChangePlan.ForceMember, problems[1].GetProperty("Member").GetString());
     }
 
     [Fact]
