@@ -17,6 +17,12 @@ export const stackNameField = (value, oninput) => field('Stack name', 'stack', v
     title: 'Letters, digits, “.”, “_” and “-”, beginning with a letter or digit',
 });
 
+/** The second click would accept the consequences that the first one has only just brought up. */
+function ignoreDoubleClick(event) {
+    if (event.detail > 1)
+        event.preventDefault();
+}
+
 /**
  * Asks, and then acts. ask({ title, text, action, same, run }) shows the command `same` that does the same, and calls run(values) when
  * the user confirms. A refusal stays in the dialog, which keeps what was typed.
@@ -65,7 +71,8 @@ export function ask({ title, text, note, action, same, run, name, fields, done: 
         resolved(same) && h('div.same', { key: 'same' }, h('p.note', 'Equivalent command'), command(resolved(same))),
         h('div.buttons', { key: 'buttons' },
             h('button', { type: 'button', onclick: () => dialog.close() }, 'Cancel'),
-            h('button', { class: name ? 'danger' : 'main', disabled: isBusy || !isConfirmed() }, isBusy ? 'Working…' : action))));
+            h('button', { class: name ? 'danger' : 'main', disabled: isBusy || !isConfirmed(), onclick: ignoreDoubleClick },
+                isBusy ? 'Working…' : action))));
     const update = () => {
         show();
         show(); // the command needs the values of the fields that have just been drawn

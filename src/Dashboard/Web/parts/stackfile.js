@@ -185,7 +185,7 @@ function originNote(file) {
     if (outdatedNote(file))
         return null;
     if (isCurrent)
-        return h('p.note', 'This is the file of the running version, as it was pasted.');
+        return text === original && h('p.note', 'This is the file of the running version, as it was pasted.');
     const open = () => edit(file, { text: pasted, isRevealed: maskStackFile(pasted) === pasted });
     return h('p.note', 'This file is generated from the running stack. It never includes the contents of secrets.',
         pasted && text === original

@@ -65,9 +65,7 @@ async function shoot(page, name) {
 
 /** Clicks the button, and waits for the plan or the refusal. */
 async function preview(page) {
-    const replied = page.waitForResponse(response => response.url().includes('/preview'));
-    await button(page, 'Preview changes').click();
-    await replied;
+    await Promise.all([page.waitForResponse(response => response.url().includes('/preview')), button(page, 'Preview changes').click()]);
     await button(page, 'Preview changes').waitFor();
 }
 
