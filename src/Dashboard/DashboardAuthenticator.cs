@@ -23,7 +23,12 @@ internal sealed class DashboardAuthenticator(
     private readonly Dictionary<string, BrowserSession> sessions = new(StringComparer.Ordinal);
     private readonly byte[]? expected = password is null ? null : Digest(password);
     private readonly LoginThrottle throttle = new(time);
+    private readonly byte[] ownKey = RandomNumberGenerator.GetBytes(32);
     private string? key;
+
+    /// <summary>The key with which a page encrypts this user's drafts. It outlasts the session, and no browser stores it.</summary>
+    internal byte[] DeriveDraftKey(string user) =>
+        HMACSHA256.HashData(sessionKey?.Invoke() ?? ownKey, Encoding.UTF8.GetBytes($"drafts of {user}"));
 
     /// <summary>A new one-time key. The previous key becomes invalid.</summary>
     internal string NewKey()

@@ -190,6 +190,7 @@ public sealed class DashboardServer : IAsyncDisposable
         json.WriteBoolean("ReadOnly", options.ReadOnly);
         json.WriteBoolean("HasLogin", options.HasLogin);
         json.WriteString("User", user.Name);
+        json.WriteBase64String("DraftKey", authenticator.DeriveDraftKey(user.Name));
         json.WriteString("Role", user.Role.ToWireName());
         json.WriteStartArray("Stacks");
         foreach (var stack in user.Stacks)

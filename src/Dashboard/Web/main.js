@@ -9,6 +9,7 @@
 //
 // Nodes, services and tasks are in lib/live.js, and routes, volumes and problems in lib/status.js. A page asks for anything else with
 // poll() of lib/poll.js or followed() of lib/events.js. parts/ draws what pages share, and actions/ has the dialogs that make changes.
+import { loadDrafts } from './lib/drafts.js';
 import { changed, follow, live, onChange } from './lib/live.js';
 import { go } from './lib/navigation.js';
 import { describeRights, loadSession, session } from './lib/session.js';
@@ -114,4 +115,4 @@ onChange(() => live.status === 401 && live.isKnown && session.hasLogin && locati
 onChange(() => rights && rights !== describeRights() && enter());
 setInterval(() => document.hidden && drawTitle(current), hiddenTitleInterval);
 follow();
-loadSession().then(enter); // pages ask only for what the role may read
+loadSession().then(loadDrafts).then(enter); // pages ask only for what the role may read

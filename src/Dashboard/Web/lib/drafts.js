@@ -1,36 +1,50 @@
 // The unfinished inputs of forms. A draft outlasts its page, a reload and the end of a session, until the browser's tab is closed.
-// Only the page's memory has its passwords.
-import { maskLines, maskStackFile } from './masking.js';
+// Any part of a file may be a password. So the browser stores only encrypted drafts, and gets their key with each login.
 import { session } from './session.js';
 
-const inMemory = new Map();
+const ivBytes = 12;
 
-/** Returns { whole, saved, save, clear }. `whole` is the draft with its passwords, and a reload leaves only `saved`. */
+/** By the names under which they are stored. */
+const drafts = new Map();
+
+/** A later state of a draft must not be stored before an earlier one. */
+let writing = Promise.resolve();
+
+const prefix = () => `draft ${session.user} `;
+const decode = text => Uint8Array.from(atob(text), letter => letter.charCodeAt(0));
+const encode = bytes => btoa(Array.from(bytes, byte => String.fromCharCode(byte)).join(''));
+const importKey = () => crypto.subtle.importKey('raw', decode(session.draftKey), 'AES-GCM', false, ['encrypt', 'decrypt']);
+
+async function store(name, text) {
+    const iv = crypto.getRandomValues(new Uint8Array(ivBytes));
+    const sealed = await crypto.subtle.encrypt({ name: 'AES-GCM', iv }, await importKey(), new TextEncoder().encode(text));
+    sessionStorage.setItem(name, encode([...iv, ...new Uint8Array(sealed)]));
+}
+
+async function load(name) {
+    const bytes = decode(sessionStorage.getItem(name));
+    const text = await crypto.subtle.decrypt({ name: 'AES-GCM', iv: bytes.slice(0, ivBytes) }, await importKey(), bytes.slice(ivBytes));
+    drafts.set(name, JSON.parse(new TextDecoder().decode(text)));
+}
+
+const write = run => writing = writing.then(run).catch(reportError);
+
+/** Call it once, when the user is known. A draft from before a restart of "orch dashboard" has another key, and stays unread. */
+export const loadDrafts = () => Promise.allSettled(Object.keys(sessionStorage).filter(name => name.startsWith(prefix())).map(load));
+
+/** Returns { draft, save, clear }. `draft` is undefined if the form has none. A reload loses each member with the name `value`. */
 export function draftOf(form) {
-    const key = `draft ${session.user} ${form}`;
+    const name = prefix() + form;
     return {
-        whole: inMemory.get(key),
-        saved: JSON.parse(sessionStorage.getItem(key)),
-        save: (whole, saved) => {
-            inMemory.set(key, whole);
-            sessionStorage.setItem(key, JSON.stringify(saved));
+        draft: drafts.get(name),
+        save: draft => {
+            const text = JSON.stringify(draft, (member, value) => member === 'value' ? '' : value);
+            drafts.set(name, draft);
+            write(() => store(name, text));
         },
         clear: () => {
-            inMemory.delete(key);
-            sessionStorage.removeItem(key);
+            drafts.delete(name);
+            write(() => sessionStorage.removeItem(name));
         },
     };
-}
-
-/** A stack file without its passwords. A password that `original` has too is saved as the number of its line there. */
-export function saveText(text, original) {
-    const [lines, known] = [text.split('\n'), original.split('\n')];
-    const saved = maskLines(text).map((masked, i) => ({ masked, at: masked === lines[i] ? -1 : known.indexOf(lines[i]) }));
-    return { original: maskStackFile(original), lines: saved };
-}
-
-/** The passwords that are not in `original`, and all of them if that has changed, stay hidden until the user types them again. */
-export function restoreText(saved, original) {
-    const known = saved.original === maskStackFile(original) ? original.split('\n') : [];
-    return saved.lines.map(({ masked, at }) => known[at] ?? masked).filter(line => line !== null).join('\n');
 }

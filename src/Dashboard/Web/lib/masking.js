@@ -42,16 +42,13 @@ const isHidden = (name, value) => !reference.test(value) && maskVariable(name, v
 const maskInline = line => line.replace(inlinePair, (pair, start, name, value) => isHidden(name, value) ? start + hidden : pair);
 
 /** A stack file, with the variables of each "environment" and of each anchor treated as by maskVariable(). */
-export const maskStackFile = text => maskLines(text).filter(line => line !== null).join('\n');
-
-/** The same line by line. The further lines of a hidden value are null. */
-export function maskLines(text) {
+export function maskStackFile(text) {
     let environment = -1; // the indentation of the key while its block lasts
     let secret = -1; // the same for a hidden variable, whose value may have several lines
-    return text.split('\n').map(line => {
+    return text.split('\n').flatMap(line => {
         const indent = line.search(/\S/);
         if (secret >= 0 && (indent > secret || indent < 0))
-            return indent < 0 ? line : null;
+            return [];
         secret = -1;
         if (indent >= 0 && indent <= environment && !/^\s*- /.test(line))
             environment = -1;
@@ -62,5 +59,5 @@ export function maskLines(text) {
             return mask(/environment"?:|: +&/.test(line) ? maskInline(line) : line);
         secret = indent;
         return start + hidden;
-    });
+    }).join('\n');
 }

@@ -19,7 +19,7 @@ async function read() {
     const before = session.role && describeRights();
     Object.assign(session, {
         daemon: own.Daemon, release: own.Release, readOnly: own.ReadOnly, hasLogin: own.HasLogin, user: own.User, role: own.Role,
-        stacks: own.Stacks, permissions: own.Permissions,
+        stacks: own.Stacks, permissions: own.Permissions, draftKey: own.DraftKey,
     });
     if (before && before !== describeRights())
         refreshPolls();

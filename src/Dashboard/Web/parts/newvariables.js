@@ -10,15 +10,15 @@ import { button } from './layout.js';
 const generate = () => Array.from(crypto.getRandomValues(new Uint8Array(32)), byte => byte.toString(16).padStart(2, '0')).join('');
 
 /** The state of the fields. `asked` has the names that the files need, and `known` keeps a value while they do not ask for it. */
-export const noVariables = () => ({ asked: [], known: new Map(), added: [] });
+export const noVariables = () => ({ asked: [], known: [], added: [] });
 
 export function askFor(variables, names) {
-    for (const name of names.filter(one => !variables.known.has(one)))
-        variables.known.set(name, { key: `asked ${name}`, name, value: '', isAsked: true });
+    for (const name of names.filter(one => !variables.known.some(row => row.name === one)))
+        variables.known.push({ key: `asked ${name}`, name, value: '', isAsked: true });
     variables.asked = names.filter(name => !variables.added.some(row => row.name === name));
 }
 
-const rowsOf = ({ asked, known, added }) => [...asked.map(name => known.get(name)), ...added];
+const rowsOf = ({ asked, known, added }) => [...asked.map(name => known.find(row => row.name === name)), ...added];
 
 const filled = variables => rowsOf(variables).filter(row => row.name && (row.value || row.isEmpty));
 

@@ -1,7 +1,7 @@
 // The file of a stack in its editor, and its deploy.
-import { get, open as send, Refusal } from '../lib/api.js';
-import { draftOf, restoreText, saveText } from '../lib/drafts.js';
-import { hidden, maskStackFile } from '../lib/masking.js';
+import { get, open as send } from '../lib/api.js';
+import { draftOf } from '../lib/drafts.js';
+import { maskStackFile } from '../lib/masking.js';
 import { go } from '../lib/navigation.js';
 import { envPath, stackPath } from '../lib/paths.js';
 import { mayDeploy } from '../lib/session.js';
@@ -37,7 +37,7 @@ const freshDraft = (name, text) =>
 /** Returns a function that draws the file of a stack, or of a new one if the name is null. It takes the stack's watch, if there is one. */
 export function stackFile(view, name) {
     const kept = draftOf(`file ${name ?? ''}`);
-    const file = { view, kept, isNew: !name, draft: kept.whole ?? freshDraft(name ?? '', null), services: [], stored: [], inputs: {} };
+    const file = { view, kept, isNew: !name, draft: kept.draft ?? freshDraft(name ?? '', null), services: [], stored: [], inputs: {} };
     file.form = deployForm(view, file.draft, sourceOf(file));
     view.signal.addEventListener('abort', () => clearTimeout(file.timer));
     if (file.isNew)
@@ -72,23 +72,15 @@ async function read(file) {
 
 /** A text that the user has not touched follows the stack, which a rollback or another client may change. */
 function adopt(file, text) {
-    const { draft, kept: { saved } } = file;
+    const { draft } = file;
     file.loaded = text;
-    if (draft.text === null && saved) {
-        const isOutdated = saved.text.original !== maskStackFile(text);
-        Object.assign(draft, saved, { text: restoreText(saved.text, text), original: isOutdated ? saved.text.original : text });
-        draft.isRevealed = maskStackFile(draft.text) === draft.text;
-    } else if (draft.text === draft.original && draft.text !== text) {
+    if (draft.text === draft.original && draft.text !== text)
         Object.assign(draft, { text, original: text, isRevealed: maskStackFile(text) === text });
-    }
     readOutlineSoon(file);
 }
 
 function edit(file, values) {
-    const { draft } = file;
-    Object.assign(draft, values);
-    const { name, text, original, host, service, prune, auth } = draft;
-    file.kept.save(draft, { name, host, service, prune, auth, text: saveText(text, original) });
+    file.kept.save(Object.assign(file.draft, values));
     if ('text' in values || 'name' in values)
         readOutlineSoon(file);
     file.view.refresh();
@@ -127,13 +119,6 @@ const serviceOf = ({ draft, services }) => services.includes(draft.service) ? dr
 const textOf = file =>
     file.draft.host && file.services.length > 0 ? withRoute(file.draft.text, serviceOf(file), file.draft.host) : file.draft.text;
 
-function requirePasswords(text) {
-    const problems = text.split('\n').flatMap((line, i) =>
-        line.includes(hidden) ? [{ Where: `stack.yml:${i + 1}:${line.indexOf(hidden) + 1}`, Message: 'type this password again' }] : []);
-    if (problems.length > 0)
-        throw new Refusal(400, 'The browser has not kept the passwords of this draft.', problems);
-}
-
 function sourceOf(file) {
     const { draft, view } = file;
     const request = async (method, path, { variables, prune, force }, consent) => (await send(method, path, {
@@ -145,10 +130,7 @@ function sourceOf(file) {
         edit: values => edit(file, values),
         inputs: () => [textOf(file), draft.auth],
         prepare: () => readOutline(file), // a variable that somebody has stored since is no longer asked for
-        preview: async options => {
-            requirePasswords(draft.text);
-            return { dryRun: await request('POST', `${pathOf(file)}/preview`, options), stored: file.stored };
-        },
+        preview: async options => ({ dryRun: await request('POST', `${pathOf(file)}/preview`, options), stored: file.stored }),
         deploy: async ({ name }, options, consent) => {
             const [text, reply] = [textOf(file), await consent(given => request('PUT', pathOf(file), options, given))];
             Object.assign(file, { loaded: text, specs: null });
@@ -185,7 +167,7 @@ function originNote(file) {
     if (outdatedNote(file))
         return null;
     if (isCurrent)
-        return text === original && h('p.note', 'This is the file of the running version, as it was pasted.');
+        return text === original && h('p.note', 'This is the stack’s file, as it was pasted.');
     const open = () => edit(file, { text: pasted, isRevealed: maskStackFile(pasted) === pasted });
     return h('p.note', 'This file is generated from the running stack. It never includes the contents of secrets.',
         pasted && text === original
@@ -199,7 +181,7 @@ function readOnly(file) {
     };
     return h('div.deploy', { key: 'listing' }, listing(maskStackFile(file.draft.text), 'Stack file'), h('div.card.side',
         mayDeploy(file.draft.name) && [h('p', 'Passwords in this file are hidden.'), button('Show passwords and edit', reveal, 'main')],
-        outdatedNote(file), originNote(file)));
+        mayDeploy(file.draft.name) && outdatedNote(file), originNote(file)));
 }
 
 const discard = file => ask({
@@ -218,7 +200,7 @@ function form(file, watch) {
             file.isNew && stackNameField(draft.name, event => edit(file, { name: event.target.value })),
             outdatedNote(file), errorNote(file.error),
             steps.draw([routeFields(file), credentials], !file.isNew && originNote(file)),
-            draft.text !== draft.original && h('p.note', { key: 'draft' }, 'This tab keeps your draft, without its passwords. ',
+            draft.text !== draft.original && h('p.note', { key: 'draft' }, 'This tab keeps your draft. ',
                 button('Discard the draft', () => discard(file), 'quiet'))));
 }
 

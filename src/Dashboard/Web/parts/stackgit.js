@@ -2,7 +2,6 @@
 import { post, put, Refusal } from '../lib/api.js';
 import { questionsOf } from '../lib/consent.js';
 import { draftOf } from '../lib/drafts.js';
-import { hidden, mask } from '../lib/masking.js';
 import { go } from '../lib/navigation.js';
 import { stackPath } from '../lib/paths.js';
 import { refreshPolls } from '../lib/poll.js';
@@ -22,11 +21,10 @@ const draftKey = name => `git ${name ?? ''}`;
 /** Returns a function that draws the form, for a new stack if `edited` is null. It takes the watches that exist. */
 export function gitForm(view, edited, close) {
     const kept = draftOf(draftKey(edited?.name));
-    const given = { ...gitParts(edited?.source ?? ''), file: edited?.stack ?? '', name: edited?.name ?? '', prune: false };
-    const draft = kept.whole ?? { ...given, ...kept.saved, variables: noVariables() };
+    const draft = kept.draft
+        ?? { ...gitParts(edited?.source ?? ''), file: edited?.stack ?? '', name: edited?.name ?? '', variables: noVariables() };
     const edit = values => {
-        const { url, branch, folder, file, name, prune } = Object.assign(draft, values);
-        kept.save(draft, { ...url !== given.url && { url: mask(url) }, branch, folder, file, name, prune });
+        kept.save(Object.assign(draft, values));
         view.refresh();
     };
     let replaced = edited;
@@ -61,8 +59,6 @@ function sourceOf(view, draft, { isNew, edit, end, isReplacing }) {
         isNew, edit, action: 'Watch and deploy',
         inputs: () => [source(), draft.file],
         preview: async options => {
-            if (draft.url.includes(hidden))
-                throw new Refusal(400, 'The browser has not kept the password in the repository’s address. Type it again.');
             const found = await post(`${watchPath(draft.name)}/preview`, requestOf(options), { signal: view.signal });
             askFor(draft.variables, found.Outline?.Unset ?? []);
             if (!found.DryRun)
@@ -88,7 +84,7 @@ function sourceOf(view, draft, { isNew, edit, end, isReplacing }) {
 /** Returns a function that draws a stack's watch, and its form while the user edits it. */
 export function gitStatus(view, name) {
     let form = null;
-    let isEditing = view.query.has('edit') || Boolean(draftOf(draftKey(name)).saved);
+    let isEditing = view.query.has('edit') || Boolean(draftOf(draftKey(name)).draft);
     const setEditing = value => {
         [isEditing, form] = [value, null];
         view.refresh();

@@ -45,15 +45,18 @@ async function deploy(tab, stack) {
 
 step('an admin logs in', async () => page = await forms.begin());
 step('a draft outlasts the menu, a reload and the end of the session, and the browser keeps no password', async () => {
+    const text = `${inline('hunter2')}x-url: postgres://app:\${SMTP_PASSWORD}@db/app # größer\nx-command: redis --requirepass hunter5\n`;
     await visit(page, '/deploy');
     await page.getByLabel('Stack name').fill('draft');
-    await editor().fill(`${inline('hunter2')}# \${SMTP_PASSWORD}\nx-unused: \${SMTP_PASSWORD}\n`);
+    await editor().fill(text);
     await page.getByLabel('Value of SMTP_PASSWORD').fill('hunter3');
+    await button(page, 'Add a variable').click();
+    await page.getByLabel('Name of the variable').fill('REGION');
     await navigate(page, 'Nodes');
     await page.goBack();
-    assert.match(await editor().inputValue(), /hunter2/);
     assert.equal(await page.getByLabel('Value of SMTP_PASSWORD').inputValue(), 'hunter3');
-    assert.doesNotMatch(await page.evaluate(() => JSON.stringify([{ ...sessionStorage }, { ...localStorage }])), /hunter/);
+    const stored = await page.evaluate(() => [sessionStorage, localStorage].flatMap(Object.values).map(one => one + atob(one)).join());
+    assert.doesNotMatch(stored, /hunter|busybox/);
 
     await page.reload();
     await editor().waitFor();
@@ -62,24 +65,23 @@ step('a draft outlasts the menu, a reload and the end of the session, and the br
     await other.locator('#password').waitFor();
     await other.close();
     await forms.logIn(page); // the first tab shows the login page by itself
-    assert.equal(await editor().inputValue(), `${inline('••••••')}# \${SMTP_PASSWORD}\nx-unused: \${SMTP_PASSWORD}\n`);
-    assert.equal(await page.getByLabel('Stack name').inputValue(), 'draft');
-    await button(page, 'Preview changes').click();
-    await button(page, 'Line 7, column 18').waitFor();
+    const labels = ['Stack name', 'Name of the variable', 'Value of SMTP_PASSWORD'];
+    assert.equal(await editor().inputValue(), text);
+    assert.deepEqual(await Promise.all(labels.map(label => page.getByLabel(label).inputValue())), ['draft', 'REGION', '']);
     await shoot(page, '02-draft');
 });
-step('the draft of a running stack gets its unchanged passwords back, but not one that the user has changed', async () => {
+step('the draft of a running stack is kept until it is discarded', async () => {
+    await page.getByLabel('Value of REGION').fill('north');
     await editor().fill(inline('hunter2'));
     await preview(page);
     await deploy(page, 'draft');
-    await edit(page, 'draft', text => `# new\n${text}`);
-    await edit(page, 'draft');
-    assert.equal(await editor().inputValue(), `# new\n${inline('hunter2')}`);
     await edit(page, 'draft', () => inline('hunter4'));
+    await button(page, 'Discard the draft').waitFor();
     await edit(page, 'draft');
-    assert.equal(await editor().inputValue(), inline('••••••'));
+    assert.equal(await editor().inputValue(), inline('hunter4'));
     await button(page, 'Discard the draft').click();
     await button(page.getByRole('dialog'), 'Discard').click();
+    await see(page, 'The draft was discarded');
     await edit(page, 'draft');
     assert.equal(await editor().inputValue(), inline('hunter2'));
 });
