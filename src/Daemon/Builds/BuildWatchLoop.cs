@@ -92,15 +92,14 @@ internal sealed class BuildWatchLoop(
         }
     }
 
-    private async Task BuildAndReportAsync(Config config, BuildWatch approved, string head, CancellationToken stop)
+    private async Task BuildAndReportAsync(Config config, BuildWatch watch, string head, CancellationToken stop)
     {
-        var watch = approved with { Approval = null };
         var activity = watch.IsOfStack ? "deploying" : "building";
-        var begun = watch with { Builder = managers().Self.Value, State = $"{activity} {Short(head)}", Log = "" };
+        var begun = watch with { Builder = managers().Self.Value, State = $"{activity} {BuildWatch.Shorten(head)}", Log = "" };
         if (await ReportAsync(config, begun, stop) is not { } version)
             return; // somebody has changed or removed the watch
         log.BuildBegins(watch.Name, head);
-        if (await BuildAsync(config.Id, version, approved, head, stop) is not { } built)
+        if (await BuildAsync(config.Id, version, watch, head, stop) is not { } built)
         {
             log.BuildStopped(watch.Name, head);
             return;
@@ -110,7 +109,7 @@ internal sealed class BuildWatchLoop(
         // There may be no leader now. A result that is lost would mean another build of the same commit.
         await work.UntilDoneAsync($"the result of config {config.Spec.Name}", () => ReportAsync(
             config with { Version = new(version) },
-            watch with { Commit = head, State = $"{built.State} {Short(head)}", Log = built.Log }, stop), stop);
+            watch with { Commit = head, State = $"{built.State} {BuildWatch.Shorten(head)}", Log = built.Log }, stop), stop);
     }
 
     /// <summary>Builds for as long as the config is the one that announced it. Null: it has changed, so the build was stopped.</summary>
@@ -143,6 +142,4 @@ internal sealed class BuildWatchLoop(
             new UpdateConfigLabels(config.Id, config.Version.Index, (watch with { At = now }).ToConfig()) { At = now }, stop);
         return outcome.Refusal is null ? outcome.Index : null;
     }
-
-    private static string Short(string commit) => commit[..Math.Min(12, commit.Length)];
 }

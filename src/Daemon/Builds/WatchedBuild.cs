@@ -24,7 +24,7 @@ internal sealed class WatchedBuild(SwarmParts parts, BuildWatch watch, string co
     private const int MaxPartsOfLine = 5;
 
     /// <summary>For each command.</summary>
-    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(360);
+    internal static readonly TimeSpan Timeout = TimeSpan.FromMinutes(360);
 
     private readonly Queue<string> lines = new();
 
@@ -99,9 +99,8 @@ internal sealed class WatchedBuild(SwarmParts parts, BuildWatch watch, string co
     private async Task<string> DeployAsync(string root, string folder, CancellationToken stop)
     {
         var files = FileArguments(watch, name => File.Exists(Path.Combine(folder, name)));
-        var approved = watch.Approval?.Commit == commit ? watch.Approval.Flags : [];
-        string[] arguments = ["stack", "deploy", .. files, "--accept", QuestionCodes.ServiceRemoved, .. approved, "--", watch.Name];
-        return await OrchAsync(root, folder, stop, arguments) ? "deployed" : $"{BuildWatch.FailedTo}deploy";
+        string[] arguments = ["stack", "deploy", .. files, "--accept", QuestionCodes.ServiceRemoved, "--", watch.Name];
+        return await OrchAsync(root, folder, stop, arguments) ? BuildWatch.Deployed : $"{BuildWatch.FailedTo}deploy";
     }
 
     private async Task<bool> OrchAsync(string root, string folder, CancellationToken stop, params string[] arguments)

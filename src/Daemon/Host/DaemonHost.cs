@@ -349,7 +349,7 @@ public sealed class DaemonHost
         {
             AskNodes = paths.AskNodesAsync, LookUpDigest = worker.Images.LookUpDigestAsync, ProbeFloatingAddress = probes.AskNodesAsync,
             ListSnapshots = new SnapshotApi(membership, worker.OwnedVolumes.Restic).ListOnNodeAsync,
-            Branches = new BranchPreview(worker.Builds, options.OwnClient, time).Reader,
+            Branches = new BranchForm(worker.Builds, options.OwnClient, time).Reader,
         };
         ClusterApi.Map(router, node, host, time, logs);
         (clusterVolumes = new(node, time)).Map(router);

@@ -15,6 +15,9 @@ public sealed record BuildWatch
     /// <summary>Begins the <see cref="State"/> of every run that has failed.</summary>
     public const string FailedTo = "failed to ";
 
+    /// <summary>Begins the <see cref="State"/> of a run whose deploy has succeeded.</summary>
+    public const string Deployed = "deployed";
+
     private const string Prefix = "orch.watch.";
 
     /// <summary>Begins the config's name.</summary>
@@ -52,9 +55,6 @@ public sealed record BuildWatch
     /// <summary>The last lines of what the last build printed.</summary>
     public string Log { get => field ?? ""; init; } = "";
 
-    /// <summary>For the next run only.</summary>
-    public WatchApproval? Approval { get; init; }
-
     /// <summary>A stack watch only deploys its folder as the stack <see cref="Name"/>. That deploy builds what its file builds.</summary>
     public bool IsOfStack => Tag.Length == 0;
 
@@ -69,7 +69,7 @@ public sealed record BuildWatch
         return !spec.Labels.ContainsKey(Marker) || !spec.Name.StartsWith(ConfigPrefix, StringComparison.Ordinal) ? null : new()
         {
             Name = spec.Name[ConfigPrefix.Length..], Source = Encoding.UTF8.GetString(spec.Data ?? []), Tag = Label("tag"),
-            Stack = Label("stack"), Push = Label("push") == "true", Approval = WatchApproval.Parse(Label("approval")),
+            Stack = Label("stack"), Push = Label("push") == "true",
             Commit = Label("commit"), Builder = Label("builder"), State = Label("state"), Log = Label("log"), Problem = Label("problem"),
             At = DateTimeOffset.TryParse(Label("at"), CultureInfo.InvariantCulture, DateTimeStyles.RoundtripKind, out var at) ? at : null,
         };
@@ -83,9 +83,12 @@ public sealed record BuildWatch
         {
             [Marker] = Tag, [Prefix + "stack"] = Stack, [Prefix + "push"] = Push ? "true" : "false", [Prefix + "commit"] = Commit,
             [Prefix + "builder"] = Builder, [Prefix + "state"] = State, [Prefix + "at"] = At?.ToString("O", CultureInfo.InvariantCulture)
-                ?? "", [Prefix + "log"] = Log, [Prefix + "problem"] = Problem, [Prefix + "approval"] = Approval?.ToLabel() ?? "",
+                ?? "", [Prefix + "log"] = Log, [Prefix + "problem"] = Problem,
         },
     };
+
+    /// <summary>A commit as <see cref="State"/> names it.</summary>
+    public static string Shorten(string commit) => commit[..Math.Min(12, commit.Length)];
 
     public static string ConfigNameOf(string watch) => ConfigPrefix + watch;
 }

@@ -39,7 +39,7 @@ internal abstract class BrowserFrontEnd<TResponse>(FormConsent consent) : IDeplo
     }
 
     /// <summary>A form can only say yes, so it is not asked about a choice to which a script says yes too.</summary>
-    public bool? FindAnswer(Question question) =>
+    public virtual bool? FindAnswer(Question question) =>
         consent.Accepts(question) || question is { Choice: not null, ScriptAnswer: true } ? true : null;
 
     /// <summary>The page shows the refusal, and sends the request again with the keys.</summary>
@@ -67,6 +67,9 @@ internal sealed class BrowserDryRun(FormConsent consent) : BrowserFrontEnd<Stack
 /// <param name="digest">The <see cref="ChangePlan.Digest"/> of the plan that the user has seen.</param>
 internal sealed class BrowserDeploy(FormConsent consent, string? digest) : BrowserFrontEnd<StackReply>(consent)
 {
+    /// <summary>The form has offered each choice, so one without a yes has a no.</summary>
+    public override bool? FindAnswer(Question question) => base.FindAnswer(question) ?? (question.Choice is null ? null : false);
+
     public override async Task<StackReply> SubmitAsync(DeployRequest request, CancellationToken stop)
     {
         var path = EngineClient.Query(request.Path, [.. Consent.Query, ("digest", digest)]);

@@ -22,8 +22,6 @@ internal static class StackDeploy
         var quiet = Flags.Quiet("Suppress progress output");
         var resolve = Flags.Text(
             "--resolve-image", "Query the registry to resolve image digest and supported platforms (\"always\", \"changed\", \"never\")");
-        var stamp = Flags.Text("--stamp", "For the first run of a watch: refuse the deploy if the stack has changed since its preview");
-        stamp.Hidden = true;
         var auth = Flags.Switch("--with-registry-auth", "Send registry authentication details to the nodes");
         var name = new Argument<string?>("STACK")
         {
@@ -33,7 +31,7 @@ internal static class StackDeploy
             shell,
             [
                 consent.Accept, files.Files, data, detach, dryRun, files.EnvFiles, exitCode, expire, consent.Force, only, files.Profiles,
-                prune, pull, quiet, resolve, stamp, auth, name,
+                prune, pull, quiet, resolve, auth, name,
             ],
             async (call, stop) =>
         {
@@ -50,7 +48,7 @@ internal static class StackDeploy
             var options = new DeployOptions
             {
                 Tags = tags, SendsCredentials = call.Get(auth), Prune = call.Get(prune), IsDryRun = call.Get(dryRun),
-                Detach = call.Get(detach), Only = call.Get(only) ?? [], DataFrom = ReadSource(call.Get(data)), Stamp = call.Get(stamp),
+                Detach = call.Get(detach), Only = call.Get(only) ?? [], DataFrom = ReadSource(call.Get(data)),
             };
             await PreviewDeploy.WriteChangesAsync(call, project.File, call.Get(quiet));
             var terminal = new TerminalDeploy(call, options)

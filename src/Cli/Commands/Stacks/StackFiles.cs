@@ -50,7 +50,7 @@ internal static class StackFiles
         var ofMeaning = FormerReadingPlan.Ask(file, inputs, named, deployed!, variables.Stored);
         if (lifetime is null && deployed!.Services.Count == 0)
             await PreviewDeploy.RequireOrdinaryAsync(call, file, final, stop);
-        var ofVariables = variables.ListWarnings().ToList();
+        var ofVariables = variables.ListWarnings(inputs).ToList();
         await call.WarnAsync(ofVariables.Where(IsNew));
         file = variables.WithUses(file, inputs, ListNames(inputs)) with { Name = final, Warnings = [.. result.Warnings, .. ofVariables] };
         var ofOverride = files.FoundOverride is { } found ? OverrideFile.Ask(named, found, deployed!, variables.Stored.Inputs) : [];

@@ -23,7 +23,7 @@ internal static class StackWatchCommand
 
             return await BuildWatchCommands.StoreAsync(call, wanted, stop);
         });
-        watch.Subcommands.Add(WatchPlanCommand.Create(shell));
+        watch.Subcommands.Add(WatchFormCommand.Create(shell));
         return BuildWatchCommands.AddSubcommands(watch, shell, known => known.Deploys, ["Name", "Source", "State", "At"]);
     }
 }

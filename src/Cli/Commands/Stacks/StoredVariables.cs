@@ -81,7 +81,8 @@ internal sealed class StoredVariables(EngineClient client, string stack, Cancell
     }
 
     /// <summary>Call it after the files were read.</summary>
-    internal IEnumerable<string> ListWarnings()
+    /// <param name="inputs">Those from which they were read. The <c>.env</c> of a watched branch is no machine's own.</param>
+    internal IEnumerable<string> ListWarnings(ComposeInputs inputs)
     {
         // Such a variable reaches no container, although people expect that.
         if (Values.Keys.Where(name => !asked.Contains(name)).ToList() is [_, ..] unused)
@@ -91,7 +92,8 @@ internal sealed class StoredVariables(EngineClient client, string stack, Cancell
         }
 
         var unstored = fromDotEnv.Where(name => !name.StartsWith("COMPOSE_", StringComparison.Ordinal)).ToList();
-        if (Values.Count > 0 && unstored is [var first, ..])
+        var isOfBranch = inputs.Environment.ContainsKey(ProjectPath.ConfineVariable);
+        if (Values.Count > 0 && !isOfBranch && unstored is [var first, ..])
         {
             yield return $"WARNING: stack {stack} has stored variables, but reads {string.Join(", ", unstored)} from this machine's .env. "
                 + $"To store a value: orch stack env set {stack} {first}=VALUE";

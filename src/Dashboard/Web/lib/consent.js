@@ -4,8 +4,8 @@ import { Refusal } from './api.js';
 /** The questions of a plan to which a no ends the change: those of its files, and its losses. */
 export const questionsOf = plan => [
     ...(plan?.Questions ?? []).filter(question => !question.Choice)
-        .map(({ Key, Code, Text }) => ({ key: Key, code: Code, text: `${Text[0].toUpperCase()}${Text.slice(1)}` })),
-    ...(plan?.Losses ?? []).map(({ Key, Code, Message }) => ({ key: Key, code: Code, text: `After this change ${Message}.` })),
+        .map(({ Key, Text }) => ({ key: Key, text: `${Text[0].toUpperCase()}${Text.slice(1)}` })),
+    ...(plan?.Losses ?? []).map(({ Key, Message }) => ({ key: Key, text: `After this change ${Message}.` })),
 ];
 
 const advisesForce = problem => problem.Member === 'Force';

@@ -139,7 +139,8 @@ function deploy(form, shown) {
     const effects = [
         form.source.isNew && stacks().has(name) && `This changes the running stack ${name}.`,
         removed.length > 0 && `This removes ${removed.map(change => `${change.Kind} ${change.Name}`).join(', ')}.`,
-        replaced.length > 0 && `This replaces the stored value of ${replaced.map(change => change.Name).join(', ')}.`,
+        replaced.length > 0
+            && `This replaces the stored value of ${replaced.map(change => change.Name).join(', ')}, even if a task then fails.`,
         options.force && 'This overrides the protection.',
     ].filter(Boolean);
     if (effects.length + questionsOf(plan).length === 0)

@@ -66,12 +66,13 @@ function sourceOf(view, draft, { isNew, edit, end, isReplacing }) {
             return { dryRun: found.DryRun, stored: found.Outline?.Stored ?? [], commit: found.Commit };
         },
         deploy: async ({ name, dryRun, commit }, options) => {
-            const codes = new Set([...options.chosen, ...questionsOf(planOf(dryRun)).map(question => question.code)]);
-            const request = { ...requestOf(options), Commit: commit, Accepted: [...codes] };
-            await put(watchPath(name), request, { query: { stamp: dryRun.Plan.Stamp } });
+            const accepted = [...options.chosen, ...questionsOf(planOf(dryRun)).map(question => question.key)];
+            const shown = { Commit: commit, Stamp: dryRun.Plan.Stamp, Accepted: accepted };
+            const reply = await put(watchPath(name), { ...requestOf(options), ...shown });
             end();
             refreshPolls();
-            go(stackPath(name, 'git'));
+            go(stackPath(name));
+            return reply;
         },
         command: () => [
             isReplacing() && joinWords(['orch', 'stack', 'watch', 'rm', draft.name]),

@@ -78,6 +78,8 @@ export function watchCard(watch, title, edit) {
         ['Branch', watch.source && h('code', watch.source)], ['Image', watch.tag && h('code', watch.tag)],
         ['Deploys', deploysStack(watch) && [watch.stack ? h('code', watch.stack) : 'The folder', ' as ', stackLink(watch.name)]],
     ]), (watch.problem || watch.log) && h('div.body', watch.problem && h('p.away', watch.problem),
+        actions && !watch.tag && hasFailed(watch)
+            && h('p.note', 'To correct the watch, enter a variable or confirm a change, choose “Edit”.'),
         watch.log && h('pre.output', { tabindex: 0 }, watch.log)));
 }
 

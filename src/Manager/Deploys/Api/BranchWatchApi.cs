@@ -1,7 +1,7 @@
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.Deploys.State;
-using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.Proposals;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Changes;
@@ -9,12 +9,13 @@ using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Manager.Deploys.Api;
 
+/// <summary>Plans or makes the deploy of a stack at the request's commit.</summary>
+public delegate Task<WatchReply> DeployBranch(string stack, WatchRequest request, CancellationToken stop);
+
 /// <summary>The functions that read a branch with this manager's keys. Each throws if the branch cannot be read.</summary>
 /// <param name="HeadAsync">Finds the commit of a <c>URL#BRANCH:FOLDER</c>.</param>
-/// <param name="PreviewAsync">Plans the deploy of a stack at the request's commit. It stores nothing.</param>
 public sealed record BranchReader(
-    Func<string, CancellationToken, Task<string>> HeadAsync,
-    Func<string, WatchRequest, CancellationToken, Task<WatchPreview>> PreviewAsync);
+    Func<string, CancellationToken, Task<string>> HeadAsync, DeployBranch PreviewAsync, DeployBranch DeployAsync);
 
 /// <summary><c>PUT /orch/watches/{name}</c>, and its preview. The other calls for a watch are those for its config.</summary>
 internal sealed class BranchWatchApi(ClusterAccess access, BranchReader? branches)
@@ -27,55 +28,51 @@ internal sealed class BranchWatchApi(ClusterAccess access, BranchReader? branche
         router.Map("POST", "/orch/watches/{name}/preview", Permission.Admin, PreviewAsync);
     }
 
-    private static async Task<WatchRequest> ReadAsync(ApiRequest request)
-    {
-        var wanted = await request.StrictBodyAsync<WatchRequest>();
-        var problems = wanted.Accepted.Except(QuestionCodes.ListAll(), StringComparer.Ordinal)
-            .Select(code => new Problem("Accepted", $"'{code}' is not the code of a question")).ToList();
-        if (wanted.Tag.Length > 0 && !ImageReference.TryParse(wanted.Tag, out _, out var reason))
-            problems.Add(new("Tag", reason));
-        return problems.Count == 0 ? wanted : throw ClusterAccess.Refused(new(RefusalKind.Invalid, problems));
-    }
-
-    private static List<string> ListFlags(WatchRequest wanted, StackStamp stamp)
-    {
-        List<string> flags = [.. wanted.Accepted.Select(code => $"--accept={code}"), $"--stamp={stamp.Digest}"];
-        if (wanted.IsForced)
-            flags.Add("--force");
-        if (wanted.Prunes)
-            flags.Add("--prune");
-        return flags;
-    }
+    private static ApiException Refuse(IReadOnlyList<Problem> problems) => new(409, string.Join("; ", problems), problems);
 
     private async Task PreviewAsync(ApiRequest request)
     {
-        var wanted = await ReadAsync(request);
+        var wanted = await request.StrictBodyAsync<WatchRequest>();
         var commit = await Branches.HeadAsync(wanted.Source, request.Stop);
         var preview = await Branches.PreviewAsync(request.Argument("name"), wanted with { Commit = commit }, request.Stop);
         await request.ReplyAsync(preview with { Commit = commit });
     }
 
+    /// <summary>The deploy comes first, with the variables. So a refused one leaves no watch that would deploy the commit unseen.</summary>
     private async Task PutAsync(ApiRequest request)
     {
-        var (name, wanted) = (request.Argument("name"), await ReadAsync(request));
-        var head = await Branches.HeadAsync(wanted.Source, request.Stop);
-        if (wanted.Commit is { } shown && shown != head)
-        {
-            const string Moved = "the branch has a new commit since this plan was shown, so nothing was changed: check the new plan";
-            throw new ApiException(409, Moved, [new("", Moved) { Member = ChangePlan.OutdatedMember }]);
-        }
-
+        var (name, wanted) = (request.Argument("name"), await request.StrictBodyAsync<WatchRequest>());
         var watch = new BuildWatch { Name = name, Source = wanted.Source, Tag = wanted.Tag, Stack = wanted.File, Push = wanted.Push };
-        var put = new PutWatch(name, ClusterAccess.NewId(), watch.ToConfig()) { At = access.Now, Variables = wanted.Variables };
-        var state = access.State;
-        if (wanted.Commit is not null)
+        Check(watch, wanted);
+        var (head, reply) = (await Branches.HeadAsync(wanted.Source, request.Stop), new WatchReply());
+        if (wanted.Commit is { } shown)
         {
-            // The first run finds the stack with this watch and its variables.
-            var stamp = StackStamp.Read(CommandApplier.DryRun(state, put).State, name);
-            put = put with { Spec = (watch with { Approval = new(head, ListFlags(wanted, stamp)) }).ToConfig() };
+            const string Moved = "the branch has a new commit since this plan was shown, so nothing was changed: preview it again";
+            if (shown != head)
+                throw Refuse([new("", Moved) { Member = ChangePlan.OutdatedMember }]);
+            reply = await Branches.DeployAsync(name, wanted, request.Stop);
+            if (reply.Problems.Count > 0)
+                throw Refuse(reply.Problems);
+            watch = watch with { Commit = head, State = $"{BuildWatch.Deployed} {BuildWatch.Shorten(head)}", At = access.Now };
         }
 
-        await access.ProposeAsync(ShownPlan.Expect(state, request, put), request);
-        await request.ReplyAsync(204);
+        await access.ProposeAsync(Put(watch), request);
+        await request.ReplyAsync(reply);
     }
+
+    /// <exception cref="ApiException">The watch would be refused, so its deploy must not begin.</exception>
+    private void Check(BuildWatch watch, WatchRequest wanted)
+    {
+        if (!watch.IsOfStack && !ImageReference.TryParse(watch.Tag, out _, out var reason))
+            throw new ApiException(400, $"Tag: {reason}");
+        if (wanted is { Commit: null, Variables.Count: > 0 })
+            throw new ApiException(400, "Variables: they are stored by a deploy, so the request needs a Commit");
+        if (wanted.Commit is not null && !watch.IsOfStack)
+            throw new ApiException(400, "Commit: a watch that builds an image has no preview");
+        var (state, put) = (access.State, Put(watch));
+        if ((Preflight.Check(state, put) ?? CommandApplier.DryRun(state, put).Outcome.Refusal) is { } refusal)
+            throw ClusterAccess.Refused(refusal);
+    }
+
+    private PutWatch Put(BuildWatch watch) => new(ClusterAccess.NewId(), watch.ToConfig()) { At = access.Now };
 }

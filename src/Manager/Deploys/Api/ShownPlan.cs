@@ -26,7 +26,7 @@ internal static class ShownPlan
 
     internal static List<Problem> Check(ChangePlan plan, ApiRequest request) =>
         request.Query("digest") is { Length: > 0 } shown && shown != Digest(plan)
-            ? [new("", "the plan has changed since it was shown, so nothing was changed: check the new plan")
+            ? [new("", "the plan has changed since it was shown, so nothing was changed: ask for a new plan")
             {
                 Member = ChangePlan.OutdatedMember,
             }]
@@ -38,7 +38,6 @@ internal static class ShownPlan
         _ when !ApplyRules.IsInForce(state, ClusterCapabilities.ConfirmedChanges) => null,
         DeployStack deploy => deploy.Name,
         RestoreStack restore => restore.Name,
-        PutWatch watch => watch.Name,
         _ => null,
     };
 

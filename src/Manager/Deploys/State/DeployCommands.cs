@@ -15,13 +15,9 @@ internal sealed record RepeatDeploy(string Stack, TimeSpan Waited) : Command
     public TimeSpan? ExpireAfter { get; init; }
 }
 
-/// <summary>Creates a watch or replaces the one of that name, and stores variables for its stack.</summary>
+/// <summary>Creates a watch, or replaces the one of that name.</summary>
 /// <param name="Id">Of the new config.</param>
-internal sealed record PutWatch(string Name, string Id, ConfigSpec Spec) : Command
-{
-    /// <inheritdoc cref="StackSpec.Variables"/>
-    public IReadOnlyList<string>? Variables { get; init; }
-}
+internal sealed record PutWatch(string Id, ConfigSpec Spec) : Command;
 
 /// <summary>Begins the removal of a preview whose lifetime has passed since this <see cref="StackLifetime.Revision"/>.</summary>
 internal sealed record ExpireStack(string Stack, ulong Revision) : LeaderCommand;

@@ -19,7 +19,7 @@ internal static class DeployRequestSteps
     internal static StackReply? Begin(Draft draft, DeployStack command)
     {
         LifetimeSteps.Renew(draft, command.Name, command.Spec.ExpireAfter);
-        StackEnvSteps.Set(draft, command, command.Name, command.Spec.Variables);
+        StackEnvSteps.Set(draft, command);
         if (draft.Refused is not null)
             return null;
         if (command.IsDryRun || !draft.Has(ApplyChanges.Deploys))

@@ -34,7 +34,7 @@ public sealed record StackStamp(string Stack, string Digest)
     {
         if (command.Expected is not { } expected || Read(state, expected.Stack) == expected)
             return false;
-        var message = $"stack {expected.Stack} has changed since this plan was shown, so nothing was changed: check the new plan";
+        var message = $"stack {expected.Stack} has changed since this plan was shown, so nothing was changed: ask for a new plan";
         draft.Refuse(RefusalKind.Conflict, message, "", ChangePlan.OutdatedMember);
         return true;
     }

@@ -1,10 +1,9 @@
-using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Deploys.State;
 
-/// <summary>Stores a watch together with its variables.</summary>
+/// <summary>Stores a watch in place of the one with its name.</summary>
 internal static class WatchSteps
 {
     /// <summary>A config's data never changes, so a new config replaces the former one. That also stops its run.</summary>
@@ -13,6 +12,5 @@ internal static class WatchSteps
         if (draft.ConfigNamed(command.Spec.Name) is { } former && BuildWatch.FromConfig(former.Spec) is not null)
             PayloadSteps.Remove(draft, PayloadSteps.Configs(draft), former.Id);
         PayloadSteps.Create(draft, new Config { Id = command.Id, Spec = command.Spec }, "");
-        StackEnvSteps.Set(draft, command, command.Name, command.Variables);
     }
 }

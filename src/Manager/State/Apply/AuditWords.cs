@@ -46,7 +46,6 @@ internal static class AuditWords
             (ResumeSwarm, { After: Swarm }) => ("resume", null),
             (ChangeStackEnv env, _) => (null, ListNames(env.Change)),
             (DeployStack { Spec.Variables: { } set }, { After: ClientAction }) => (null, ListNames(new() { Set = set })),
-            (PutWatch { Variables: { } set }, { After: ClientAction }) => (null, ListNames(new() { Set = set })),
             _ => default((string?, string?)),
         };
         return action with

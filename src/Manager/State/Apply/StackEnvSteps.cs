@@ -11,11 +11,11 @@ internal static class StackEnvSteps
 {
     internal const string SetAction = "env-set";
 
-    /// <summary>Stores the variables that come with another command.</summary>
-    internal static void Set(Draft draft, Command command, string stack, IReadOnlyList<string>? variables)
+    /// <summary>They are stored at once, also if a migration then fails: a database of an early step has its password already.</summary>
+    internal static void Set(Draft draft, DeployStack command)
     {
-        if (variables is [_, ..])
-            Change(draft, new(stack, new() { Set = variables }) { At = command.At, UserId = command.UserId });
+        if (command.Spec.Variables is [_, ..] variables)
+            Change(draft, new(command.Name, new() { Set = variables }) { At = command.At, UserId = command.UserId });
     }
 
     internal static void Change(Draft draft, ChangeStackEnv command)

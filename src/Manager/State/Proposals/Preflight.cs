@@ -44,11 +44,7 @@ internal static class Preflight
                 .. FixedAddressAdmission.Check(state, update, update.Id, update.Spec),
             ],
             ChangeStackEnv env => [.. env.Change.Check(env.Stack)],
-            PutWatch put =>
-            [
-                .. ClusterCapabilities.ConfirmedChanges.Check(state.Nodes.Values, ""), .. PayloadValidation.Check(put.Spec),
-                .. Variables(state, put.Name, put.Variables),
-            ],
+            PutWatch put => [.. ClusterCapabilities.ConfirmedChanges.Check(state.Nodes.Values), .. PayloadValidation.Check(put.Spec)],
             CreateSecret create => PayloadValidation.Check(create.Spec),
             CreateConfig create => PayloadValidation.Check(create.Spec),
             CreateNetwork create => Network(state, create.Spec),

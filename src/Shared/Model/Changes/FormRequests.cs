@@ -40,13 +40,16 @@ public sealed record WatchRequest
     /// <inheritdoc cref="BuildWatch.Push"/>
     public bool Push { get; init; }
 
-    /// <summary>As <c>NAME=VALUE</c>. They are stored with the watch or not at all.</summary>
+    /// <inheritdoc cref="StackSpec.Variables"/>
     public IReadOnlyList<string> Variables { get; init => field = value ?? []; } = [];
 
-    /// <summary>The commit whose plan the user has seen. The request is refused if the branch has moved since.</summary>
+    /// <summary>The commit whose plan the user has seen. The request deploys it first, unless the branch has moved since.</summary>
     public string? Commit { get; init; }
 
-    /// <summary>The codes of the questions to which the user has said yes. They count for that commit alone.</summary>
+    /// <summary>The <see cref="ChangePlan.Stamp"/> of that plan.</summary>
+    public string? Stamp { get; init; }
+
+    /// <summary>The keys or codes of the questions to which the user has said yes. They count for that commit alone.</summary>
     public IReadOnlyList<string> Accepted { get; init => field = value ?? []; } = [];
 
     /// <summary>The deploy of that commit overrides the stack's protection.</summary>
@@ -59,16 +62,19 @@ public sealed record WatchRequest
     public override string ToString() => "a watch";
 }
 
-/// <summary>Response of <c>POST /orch/watches/{name}/preview</c>: the deploy of the branch's newest commit.</summary>
-public sealed record WatchPreview
+/// <summary>Response of <c>PUT /orch/watches/{name}</c> and of its preview: the deploy of the branch's newest commit.</summary>
+public sealed record WatchReply
 {
     public string? Commit { get; init; }
 
     public StackOutline Outline { get => field ?? new(); init; } = new();
 
-    /// <summary>Null if the deploy would be refused.</summary>
+    /// <summary>Only for a preview whose deploy would not be refused.</summary>
     public StackDryRun? DryRun { get; init; }
 
-    /// <summary>The reasons of that refusal.</summary>
+    /// <summary>Only for a deploy.</summary>
+    public IReadOnlyList<string> Warnings { get; init => field = value ?? []; } = [];
+
+    /// <summary>The reasons why the deploy is refused.</summary>
     public IReadOnlyList<Problem> Problems { get; init => field = value ?? []; } = [];
 }

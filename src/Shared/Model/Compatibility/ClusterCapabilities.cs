@@ -128,11 +128,14 @@ public static class ClusterCapabilities
         StoredProperties = ["(kind=session-begin)", "(kind=session-end)", "Spec.Oidc", "Spec.OidcGroup", "Login.Sessions"],
     });
 
-    /// <summary>One entry has a deploy or a watch, its variables, and the stamp of the stack for which its user saw the plan.</summary>
+    /// <summary>A deploy has its variables and the stamp of the stack whose plan its user saw, and a watch can be replaced.</summary>
     public static ClusterCapability ConfirmedChanges { get; } = Add(new("a change from a form", Release16, CapabilityScope.Managers)
     {
         StoredProperties =
-            ["(kind=watch-put)", "Spec.Variables", "Expected", "Problems[].Stamp", "Plan.Stamp", "Plan.Digest", "FormerTexts"],
+        [
+            "(kind=watch-put)", "Spec.Variables", "Expected", "Problems[].Stamp", "Plan.Stamp", "Plan.Digest", "FormerTexts",
+            "Text.DeployId",
+        ],
     });
 
     private static ClusterCapability Add(ClusterCapability capability)

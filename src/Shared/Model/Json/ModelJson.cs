@@ -49,7 +49,7 @@ namespace Orchestrator.Shared.Model.Json;
     typeof(FileManifest), typeof(FileUpload), typeof(FileUploadReply), typeof(MountDryRun),
     typeof(IReadOnlyList<MountRecord>),
     typeof(Changes.ChangePlan), typeof(Changes.StackInputs), typeof(IReadOnlyList<Changes.ClusterOperation>),
-    typeof(Changes.PastedStack), typeof(Changes.WatchRequest), typeof(Changes.WatchPreview), typeof(Changes.StackOutline),
+    typeof(Changes.PastedStack), typeof(Changes.WatchRequest), typeof(Changes.WatchReply), typeof(Changes.StackOutline),
     typeof(StackEnv), typeof(StackEnvChange), typeof(Users.UserRequest), typeof(Users.UserCredentials), typeof(RegistrySpec),
     typeof(RegistryStatus), typeof(RegistryNodeStatus), typeof(IReadOnlyList<RegistryNodeStatus>), typeof(RegistryRemoveReply),
     typeof(RegistryToken), typeof(RegistryTokenReply), typeof(IReadOnlyList<RegistryToken>), typeof(IReadOnlyList<RegistryTag>),

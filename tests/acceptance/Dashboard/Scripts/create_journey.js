@@ -133,6 +133,7 @@ step('a folder in Git is watched, and its missing variable is entered', async ()
     await see(`orch stack watch 'git://${switchAddress}/stacks#main:news' news`);
     await shoot('git');
     await button('Watch and deploy').click();
+    await page.getByRole('tab', { name: 'Git', exact: true }).click();
     await see(/^Deployed [0-9a-f]+$/);
     await shoot('git-deployed');
     await openSite('news.test', 'git-wordpress');

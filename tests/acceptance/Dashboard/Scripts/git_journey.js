@@ -84,7 +84,7 @@ step('a plan is not deployed after its branch has moved', async () => {
 step('the watch comes with its variable, and deploys the commit', async () => {
     await preview(page);
     await button(page, 'Watch and deploy').click();
-    await see(page, /^Deployed [0-9a-f]+$/);
+    await see(page, '1 of 1 task running');
     assert.deepEqual(await envOf('news_web'), ['MODE=two', 'PASSWORD=first-password']);
     await orch('service', 'restart', 'news_web'); // the manager has deleted its checkout
     assert.equal(await orch('exec', 'news_web', 'cat', '/app.conf'), 'one');
@@ -113,9 +113,15 @@ step('a commit with a new password waits until the form has asked for it', async
     await button(page, 'Generate NEW_PASSWORD').click();
     await preview(page);
     await shoot(page, '09-edit');
+    await orch('service', 'update', '--detach', '--label-add', 'team=web', 'news_web');
+    await button(page, 'Watch and deploy').click();
+    await see(page, 'has changed since this plan was shown');
+    assert.doesNotMatch(await storedOf('news'), /NEW_PASSWORD/);
+    await preview(page);
     await button(page, 'Watch and deploy').click();
     await awaitEnv('news_web', 'MODE=three');
     assert.match(await storedOf('news'), /NEW_PASSWORD=[0-9a-f]{64}/);
+    await page.getByRole('tab', { name: 'Git' }).click();
     await see(page, /^Deployed [0-9a-f]+$/);
 });
 step('a commit that gives up data is confirmed in the browser', async () => {

@@ -127,16 +127,12 @@ public sealed class ConfirmedChangeTests
     }
 
     [Fact]
-    public void A_watch_replaces_the_former_one_and_comes_with_its_variables_or_not_at_all()
+    public void A_watch_replaces_the_former_one()
     {
         Assert.Null(scene.Files.Users.Do(Watch("git://git.example/wrong")).Refusal);
-        var seen = StackStamp.Read(scene.Files.State, "shop");
-        Assert.Null(scene.Files.Users.Do(Watch("git://git.example/right") with { Variables = ["A=1"], Expected = seen }).Refusal);
-
-        Assert.NotNull(scene.Files.Users.Do(Watch("git://git.example/late") with { Variables = ["A=2"], Expected = seen }).Refusal);
+        Assert.Null(scene.Files.Users.Do(Watch("git://git.example/right")).Refusal);
 
         Assert.Equal("git://git.example/right", BuildWatch.FromConfig(Assert.Single(scene.Files.State.Configs.Values).Spec)!.Source);
-        Assert.Equal(["A=1"], Stored);
     }
 
     private static string Confirm(ChangePlan plan) => $"&ask=1&stamp={plan.Stamp}&digest={plan.Digest}";
@@ -150,7 +146,7 @@ public sealed class ConfirmedChangeTests
     }
 
     private PutWatch Watch(string source) =>
-        new("shop", source, new BuildWatch { Name = "shop", Source = source, Tag = "" }.ToConfig()) { At = scene.Files.Users.Scene.Now };
+        new(source, new BuildWatch { Name = "shop", Source = source, Tag = "" }.ToConfig()) { At = scene.Files.Users.Scene.Now };
 
     private async Task<ChangePlan> PreviewAsync(StackSpec spec, string? user = null)
     {
