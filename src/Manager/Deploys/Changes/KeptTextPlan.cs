@@ -1,3 +1,4 @@
+using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
@@ -20,7 +21,9 @@ internal static class KeptTextPlan
         if (deploy.Spec.Inputs?.Text is not { Length: > 0 and <= StackInputs.MaxTextCharacters } content)
             return null;
         var text = new KeptText(content, Digest(after, deploy.Name, deploy.Spec.OnFailure, deploy.Spec.IsProtected));
-        return text == before.StackHistories.GetValueOrDefault(deploy.Name)?.Text ? null : text;
+        var kept = before.StackHistories.GetValueOrDefault(deploy.Name)?.Text;
+        var isKept = kept is not null && text == kept with { DeployId = null };
+        return isKept && !IsUnfinished(before.Deploys.GetValueOrDefault(deploy.Name)) ? null : text;
     }
 
     /// <summary>Completes the inputs of a response.</summary>
@@ -31,9 +34,15 @@ internal static class KeptTextPlan
             return inputs;
         var last = state.Deploys.GetValueOrDefault(stack);
         var present = Digest(state, stack, last?.OnFailure, last?.IsProtected);
-        var current = (history.FormerTexts ?? []).Prepend(newest).FirstOrDefault(text => text.StackDigest == present);
+        var current = IsUnfinished(last) && last!.Status.Id == newest.DeployId
+            ? newest
+            : (history.FormerTexts ?? []).Prepend(newest).FirstOrDefault(text => text.StackDigest == present);
         return inputs with { Text = (current ?? newest).Content, IsTextCurrent = current is not null };
     }
+
+    /// <summary>Such a deploy has applied a part of its file, which its user has to correct.</summary>
+    private static bool IsUnfinished(StoredDeploy? deploy) =>
+        deploy?.Status is { State: DeployState.Preparing or DeployState.Migrating } or { State: DeployState.Failed, Step.IsEarly: true };
 
     private static string Digest(ClusterState state, string stack, DeployFailureAction? onFailure, bool? isProtected)
     {

@@ -47,8 +47,12 @@ internal static class StackHistorySteps
             return;
         var stored = StackHistory.Read(draft.State, stack);
         var history = stored with { Inputs = effects.Inputs ?? stored.Inputs, Text = effects.Text ?? stored.Text };
-        if (draft.Has(ClusterCapabilities.ConfirmedChanges))
+        if (draft.Has(ClusterCapabilities.ConfirmedChanges) && effects.Text is { } text)
+        {
+            history = history with { Text = text with { DeployId = draft.State.Deploys.GetValueOrDefault(stack)?.Status.Id } };
             history = history.WithFormerText(stored.Text);
+        }
+
         if (history.Revisions.Count > 0 || draft.State.StackHistories.ContainsKey(stack))
             draft.Put(StoredKinds.StackHistories, history);
     }

@@ -79,6 +79,18 @@ public sealed class KeptTextTests
     }
 
     [Fact]
+    public async Task The_text_of_a_deploy_whose_migration_has_failed_is_the_one_to_correct()
+    {
+        const string Migrating = "services: {web: {image: 'web:2'}, migrate: {image: 'web:2', x-orch: {run: before-deploy}}}";
+        await PasteAsync(First);
+
+        await SendAsync(Migrating);
+        scene.End(DeployAction.Fail);
+
+        Assert.Equal((Migrating, true), await ReadAsync());
+    }
+
+    [Fact]
     public async Task A_text_above_the_limit_is_not_kept()
     {
         await PasteAsync(First + new string('x', StackInputs.MaxTextCharacters));
