@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
+using Orchestrator.Manager.Deploys;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Hosting;
@@ -71,7 +72,7 @@ internal sealed class BuildWatchLoop(
     private async Task PollAsync(Config config, BuildWatch before, CancellationToken stop)
     {
         var (head, problem) = await HeadAsync(before, stop);
-        var watch = before with { Builder = "", Problem = problem };
+        var watch = FormDeployPlan.Follow(before, cluster.Current) with { Builder = "", Problem = problem };
         if (head is null || head == watch.Commit)
         {
             if (watch != before)

@@ -4,6 +4,7 @@ export const pruneLabel = 'Remove services that are not in the file';
 
 const forms = [
     [/--prune\b/g, `the option “${pruneLabel}”`],
+    [/run orch with --.*/g, 'edit the watch'],
     [/with --force\b/g, 'with your confirmation'],
     [/--profile or COMPOSE_PROFILES/g, 'the variable COMPOSE_PROFILES'],
     [/its --profile\b/g, 'its profile in the variable COMPOSE_PROFILES'],

@@ -13,8 +13,8 @@ const tokenAsUser = /(https?:\/\/)[\w-]{20,256}@/g;
 /** user:password@tcp(host), the address of Go's MySQL driver. */
 const dataSource = /(\w:)[^\s":]{1,512}(?=@(?:tcp|unix)\()/g;
 
-/** ?password=…, --token=… and PGPASSWORD=…, unless the value is a reference such as $(cat file). */
-const parameter = /((?:password|passwd|pwd|secret|token|(?:api|access|secret|account)[_-]?key)=)(?!\$)[^\s&;"']+/gi;
+/** ?password=…, --token=… and PGPASSWORD=…, unless the value is a reference such as $(cat file), or the placeholder VALUE. */
+const parameter = /((?:password|passwd|pwd|secret|token|(?:api|access|secret|account)[_-]?key)=)(?!\$|VALUE\b)[^\s&;"']+/gi;
 
 export function mask(text) {
     const withoutUsers = !text.includes('@') ? text

@@ -45,7 +45,6 @@ export function planView({ name, dryRun, stored }, ...more) {
         warningsOf(dryRun).filter(text => !losses.some(loss => text.endsWith(loss))).map(text => h('p.away', text)),
         lossList(planOf(dryRun)),
         !services && inheritance(name, stored),
-        services?.some(service => service.IsStopped) && h('p.away', 'A deploy starts the stopped services.'),
         changeList(changes),
         dryRun.Plan?.Mounts?.map(line => h('p.note', `${line}.`)),
         more);

@@ -1,5 +1,6 @@
 // Watched branches. src/Shared/Model/BuildWatch.cs describes the configs that hold them. A watch without an image deploys a folder.
 import { get, post, put, remove } from '../lib/api.js';
+import { forForm } from '../lib/flags.js';
 import { poll } from '../lib/poll.js';
 import { isRedacted, mayAdminister, mayReadCluster } from '../lib/session.js';
 import { joinWords } from '../lib/shell.js';
@@ -53,10 +54,11 @@ function watchOf(config) {
     };
 }
 
-function stateOf({ state, problem, builder }) {
+function stateOf({ state, problem }) {
     if (problem || state?.includes('fail'))
         return { word: problem ? 'Cannot be read' : capitalized(state), tone: 'fails' };
-    return { word: capitalized(state || 'waiting'), tone: builder || !state || state === 'waiting' ? 'starts' : 'runs' };
+    const isUnderWay = /^(waiting|building|deploying|$)/.test(state ?? '');
+    return { word: capitalized(state || 'waiting'), tone: isUnderWay ? 'starts' : 'runs' };
 }
 
 export const hasFailed = watch => stateOf(watch).tone === 'fails';
@@ -80,7 +82,7 @@ export function watchCard(watch, title, edit) {
     ]), (watch.problem || watch.log) && h('div.body', watch.problem && h('p.away', watch.problem),
         actions && !watch.tag && hasFailed(watch)
             && h('p.note', 'To correct the watch, enter a variable or confirm a change, choose “Edit”.'),
-        watch.log && h('pre.output', { tabindex: 0 }, watch.log)));
+        watch.log && h('pre.output', { tabindex: 0 }, watch.tag ? watch.log : forForm(watch.log))));
 }
 
 const commandOf = (image, verb, name) => joinWords(['orch', image ? 'build' : 'stack', 'watch', verb, name]);

@@ -53,7 +53,7 @@ internal sealed class BranchWatchApi(ClusterAccess access, BranchReader? branche
             reply = await Branches.DeployAsync(name, wanted, request.Stop);
             if (reply.Problems.Count > 0)
                 throw Refuse(reply.Problems);
-            watch = watch with { Commit = head, State = $"{BuildWatch.Deployed} {BuildWatch.Shorten(head)}", At = access.Now };
+            watch = FormDeployPlan.Begin(watch, head, access.Now);
         }
 
         await access.ProposeAsync(Put(watch), request);

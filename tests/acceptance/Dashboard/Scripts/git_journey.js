@@ -135,6 +135,19 @@ step('a commit that gives up data is confirmed in the browser', async () => {
     await confirm(page, 'news', 'Deploy');
     await awaitEnv('news_web', 'MODE=four');
 });
+step('a confirmed commit that crashes shows as failed', async () => {
+    await commit(file('five', { variable: 'THIRD_PASSWORD', mounts: '[]' }).replace('touch /data/order;', 'exit 1;'));
+    await editWatch();
+    await preview(page);
+    await button(page, 'Generate THIRD_PASSWORD').click();
+    await preview(page);
+    await button(page, 'Watch and deploy').click();
+    await see(page, 'news is being deployed');
+    await visit(page, '/stacks/news?show=git');
+    await see(page, /^Failed to deploy/);
+    await see(page, 'non-zero exit (1)');
+    await shoot(page, '07-crash');
+});
 step('a stack whose first deploy has failed is listed, and its form shows the place', async () => {
     await commit('services:\n  web:\n    imgae: busybox\n', 'broken/compose.yml');
     await orch('stack', 'watch', `${repository}#main:broken`, 'broken');

@@ -1,3 +1,4 @@
+using Orchestrator.Manager.Deploys;
 using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Changes;
@@ -133,6 +134,21 @@ public sealed class ConfirmedChangeTests
         Assert.Null(scene.Files.Users.Do(Watch("git://git.example/right")).Refusal);
 
         Assert.Equal("git://git.example/right", BuildWatch.FromConfig(Assert.Single(scene.Files.State.Configs.Values).Spec)!.Source);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_watch_gets_the_result_of_the_deploy_that_its_form_has_begun(bool fails)
+    {
+        await scene.Files.RunAsync(scene.Read(One));
+        var watch = FormDeployPlan.Begin(new() { Name = "shop", Source = "", Tag = "" }, "c0ffee", scene.Files.Users.Scene.Now);
+        Assert.Same(watch, FormDeployPlan.Follow(watch, scene.Files.State));
+
+        scene.End(fails ? DeployAction.Fail : DeployAction.Continue);
+
+        var ended = FormDeployPlan.Follow(watch, scene.Files.State);
+        Assert.Equal((fails, !fails), (ended.HasFailed, ended.State.StartsWith(BuildWatch.Deployed, StringComparison.Ordinal)));
     }
 
     private static string Confirm(ChangePlan plan) => $"&ask=1&stamp={plan.Stamp}&digest={plan.Digest}";
