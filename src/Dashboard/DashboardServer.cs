@@ -190,7 +190,6 @@ public sealed class DashboardServer : IAsyncDisposable
         json.WriteBoolean("ReadOnly", options.ReadOnly);
         json.WriteBoolean("HasLogin", options.HasLogin);
         json.WriteString("User", user.Name);
-        json.WriteBase64String("DraftKey", authenticator.DeriveDraftKey(user.Name));
         json.WriteString("Role", user.Role.ToWireName());
         json.WriteStartArray("Stacks");
         foreach (var stack in user.Stacks)
@@ -200,6 +199,7 @@ public sealed class DashboardServer : IAsyncDisposable
         foreach (var permission in Enum.GetValues<Permission>().Where(permission => ApiUser.Has(user.Role, permission)))
             json.WriteStringValue(permission.ToString());
         json.WriteEndArray();
+        json.WriteBase64String("DraftKey", authenticator.DeriveDraftKey(user.Name));
         json.WriteEndObject();
     }
 }

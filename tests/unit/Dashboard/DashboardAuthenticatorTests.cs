@@ -16,6 +16,17 @@ public sealed class DashboardAuthenticatorTests
     private readonly FakeTimeProvider clock = new();
 
     [Fact]
+    public void All_managers_give_a_user_one_key_for_drafts_and_another_user_another()
+    {
+        var (one, other) = (Create(), Create());
+
+        Assert.Equal(one.DeriveDraftKey("ann"), other.DeriveDraftKey("ann"));
+        Assert.NotEqual(one.DeriveDraftKey("ann"), one.DeriveDraftKey("bob"));
+
+        static DashboardAuthenticator Create() => new(null, TimeProvider.System, () => new byte[32]);
+    }
+
+    [Fact]
     public void A_key_admits_one_browser_once()
     {
         var admission = new DashboardAuthenticator(null, clock);
