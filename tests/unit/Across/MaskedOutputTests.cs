@@ -5,6 +5,7 @@ using Orchestrator.Cli.Output;
 using Orchestrator.Manager.Dispatch;
 using Orchestrator.Manager.Problems;
 using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.History;
 using Orchestrator.Manager.State.Masking;
 using Orchestrator.Manager.Users.Api;
 using Orchestrator.Shared.Hosting;
@@ -141,6 +142,21 @@ public sealed class MaskedOutputTests
         await scene.StoreAsync("PASSWORD=battery-staple-2");
 
         Assert.Equal("${PASSWORD} own-value", ClusterMasks.For(Users.State).All.Hide($"{Password} own-value"));
+    }
+
+    [Fact]
+    public async Task A_former_value_stays_hidden_after_the_history_has_lost_its_version()
+    {
+        await DeployAsync();
+        await scene.StoreAsync("PASSWORD=battery-staple-2");
+        for (var release = 0; release < 3 * ServiceHistory.MaxRevisions; release++)
+        {
+            await scene.StoreAsync($"TAG=release-{release}");
+            await scene.DeployAsync(StackFile, "compose.yml");
+        }
+
+        Assert.Equal("${PASSWORD}", ClusterMasks.For(Users.State).All.Hide(Password));
+        Assert.DoesNotContain(Password, await GetAsync(null, "/orch/stacks/shop/env"), StringComparison.Ordinal);
     }
 
     [Fact]

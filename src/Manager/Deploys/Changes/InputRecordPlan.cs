@@ -3,6 +3,7 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.History;
+using Orchestrator.Manager.State.Masking;
 using Orchestrator.Shared.Changes;
 using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Model;
@@ -64,6 +65,7 @@ internal static partial class InputRecordPlan
             var local = (stated?.LocalFields ?? []).Concat(record.LocalFields ?? []).ToList();
             var answered = stated is null ? null : KnownNotices.AddTo(stated, notices);
             next = WithAnswers(next, answered) with { LocalFields = local.Count == 0 ? null : NullIfEmpty(ListKept(new(local))) };
+            next = next with { FormerValues = DeployedValues.PlanFormer(before, after, stack, next) };
         }
 
         if (stated is { Files.Count: > 0 })

@@ -25,6 +25,11 @@ public sealed record StackInputs
     /// <summary>Never in a response: as <see cref="Fields"/>, for the variables of a shell or an env file. They are only hidden.</summary>
     public IReadOnlyList<VariableField>? LocalFields { get; init; }
 
+    /// <summary>
+    /// Only in the record: values that the stack no longer runs with, as <c>NAME=VALUE</c>. Its logs outlast the versions that had them.
+    /// </summary>
+    public IReadOnlyList<string>? FormerValues { get; init; }
+
     /// <summary>The variables with a value, and the optional env files that existed, at the last deploy of the project's files.</summary>
     public IReadOnlyList<string>? Supplied { get; init; }
 

@@ -20,7 +20,7 @@ public static class ClusterCapabilities
         StoredProperties =
         [
             "Inputs.Answers", "Inputs.BacksUpAll", "Inputs.Dialect", "Inputs.HasAnswers", "Inputs.LocalFields", "Inputs.Services",
-            "Inputs.Supplied", "Spec.Removed", "StoredDeploy.StatesPause",
+            "Inputs.FormerValues", "Inputs.Supplied", "Spec.Removed", "StoredDeploy.StatesPause",
         ],
     });
 
