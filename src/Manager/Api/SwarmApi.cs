@@ -94,7 +94,7 @@ internal sealed class SwarmApi(ISwarmNode node, ClusterAccess access)
         var kept = spec with
         {
             CaConfig = spec.CaConfig with { SigningCaKey = null }, // the key is stored with the cluster's secrets instead
-            Dispatcher = Dispatcher(before.Dispatcher, spec.Dispatcher),
+            Dispatcher = request.Flag("setNodeLostAfter") ? spec.Dispatcher : Dispatcher(before.Dispatcher, spec.Dispatcher),
             Backup = spec.Backup is { To: "" } ? null : spec.Backup ?? before.Backup, // stock clients post the spec back without it
             Oidc = oidc,
         };
@@ -137,7 +137,7 @@ internal sealed class SwarmApi(ISwarmNode node, ClusterAccess access)
             throw new ApiException(400, ControlCharacters.Escape(problem));
     }
 
-    /// <summary>Stock clients do not know the time until a node is lost, and post the settings back without it.</summary>
+    /// <summary>Stock clients post the settings back without the time until a node is lost, and others with its default.</summary>
     private static SwarmDispatcherOptions Dispatcher(SwarmDispatcherOptions before, SwarmDispatcherOptions wanted) =>
         wanted.NodeLostAfter is null || wanted.NodeLostAfter == before.Shown().NodeLostAfter
             ? wanted with { NodeLostAfter = before.NodeLostAfter }

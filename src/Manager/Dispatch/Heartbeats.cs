@@ -1,3 +1,4 @@
+using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Dispatch;
@@ -8,12 +9,6 @@ internal sealed class Heartbeats
 {
     /// <summary>A node is down after this many periods without a heartbeat.</summary>
     internal const int MaxMissed = 3;
-
-    /// <summary>
-    /// The maximum number of heartbeats that a leader should get in a second, from all nodes together. New sessions after a change of
-    /// leader come at the same rate, and their TLS handshakes then take most of a CPU.
-    /// </summary>
-    internal const int MaxPerSecond = 100;
 
     /// <summary>
     /// The longest time that a node needs to find a new leader after the period in which it notices that the old one is gone: 2 s in which
@@ -43,15 +38,6 @@ internal sealed class Heartbeats
     private TimeSpan graceEnd;
     private TimeSpan extension;
 
-    /// <summary>
-    /// The period for a number of nodes: the requested one, or a longer one if that would cause too many heartbeats a second.
-    /// </summary>
-    internal static TimeSpan Period(TimeSpan wanted, int nodes)
-    {
-        var min = TimeSpan.FromSeconds((double)nodes / MaxPerSecond);
-        return wanted > min ? wanted : min;
-    }
-
     /// <summary>The time until a node's next heartbeat: about one period, and at most a twentieth more.</summary>
     /// <param name="jitter">In [0, 1): shortens the period by up to a tenth, so that the nodes of a large cluster drift apart.</param>
     internal static TimeSpan NextDelay(TimeSpan now, TimeSpan period, double jitter)
@@ -70,7 +56,8 @@ internal sealed class Heartbeats
     internal static TimeSpan Grace(TimeSpan period, int nodes) => (period * 2) + LeaderSearchTime + (Spread(nodes) * 2);
 
     /// <summary>See <see cref="Shared.Protocol.HeartbeatReply.Spread"/>.</summary>
-    internal static TimeSpan Spread(int nodes) => nodes <= MaxPerSecond ? TimeSpan.Zero : Period(TimeSpan.Zero, nodes);
+    internal static TimeSpan Spread(int nodes) =>
+        nodes <= HeartbeatRate.MaxPerSecond ? TimeSpan.Zero : HeartbeatRate.Period(TimeSpan.Zero, nodes);
 
     internal TimeSpan? Next => extension + (awaited.Count > 0 ? graceEnd : byDeadline.Count > 0 ? byDeadline.Min.Deadline : null);
 

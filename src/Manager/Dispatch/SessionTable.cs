@@ -40,7 +40,7 @@ internal sealed class SessionTable(Cluster cluster, Func<string?> leader, IdSour
             var wanted = state.Swarm?.Spec.Dispatcher.HeartbeatPeriod is { } period && period > TimeSpan.Zero
                 ? period
                 : TimeSpan.FromSeconds(1);
-            return Heartbeats.Period(wanted, state.Nodes.Count);
+            return HeartbeatRate.Period(wanted, state.Nodes.Count);
         }
     }
 

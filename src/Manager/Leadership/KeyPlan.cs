@@ -158,6 +158,7 @@ internal static class KeyPlan
         || before.JobStatus?.JobIteration != after.JobStatus?.JobIteration || UpdatePhase(before) != UpdatePhase(after)
         || RunPhase(before) != RunPhase(after) || before.Migration != after.Migration || before.IsStopped != after.IsStopped
         || !ReferenceEquals(before.FormerWriters, after.FormerWriters) || RestartRules(before) != RestartRules(after)
+        || StandInRules.HasSeveralReplicas(before) != StandInRules.HasSeveralReplicas(after)
         || KeptAddresses.AreStable(before.Spec) != KeptAddresses.AreStable(after.Spec)
         || SlotProgress.WatchesFirstStart(before) != SlotProgress.WatchesFirstStart(after)
         || before.UpdatesPaused != after.UpdatesPaused || CanaryOptions.Effective(before.Spec) != CanaryOptions.Effective(after.Spec);

@@ -30,6 +30,10 @@ internal readonly struct Replacement(Slot slot, ServiceTask task, ReplacementCau
     internal DateTimeOffset? StopAt => cause switch
     {
         ReplacementCause.VolumeMoved => At(!RunsDuringCopy),
+        ReplacementCause.NodeSilent when successor?.Replaces?.IsStandIn == true && !Context.IsLost(task) => null,
+
+        // A node that has just come back may go again, or report that the old task has ended with its boot.
+        ReplacementCause.StandInEnded when task.IsServing => Context.SteadyAt(Context.NodeOf(slot.ReplacedBy(task)!)!),
         ReplacementCause.NodeSilent or ReplacementCause.DiskFailed when successor is not null =>
             At(slot.MayTakeOver(successor, task) || successor.Status.State == TaskState.Complete),
         ReplacementCause.NodeSilent => RepresentsSlot ? null : Context.LostAt(task),
@@ -58,7 +62,7 @@ internal readonly struct Replacement(Slot slot, ServiceTask task, ReplacementCau
         ReplacementCause.VolumeMoved when task.JobIteration is null && !TaskVolumes.Successors(Context.State, task).Any() =>
             FailedReplacement is { } failed ? StartDeadline(failed) + PlacementTimeout : RetryAt ?? Now,
         ReplacementCause.NodeSilent when NeedsOtherNode =>
-            Context.IsLost(task) ? Context.OtherNodeAvailableAt(task) : Context.LostAt(task),
+            Context.ReplacedAt(task) is var due && due <= Now ? Context.OtherNodeAvailableAt(task) : due,
         ReplacementCause.DiskFailed when NeedsOtherNode => Context.OtherNodeAvailableAt(task),
         ReplacementCause.Ended when IsRestarted => StopAt,
         ReplacementCause.NodeDrained or ReplacementCause.Misplaced =>
@@ -68,9 +72,9 @@ internal readonly struct Replacement(Slot slot, ServiceTask task, ReplacementCau
         _ => null,
     };
 
-    /// <summary>The task is lost, and no other node is eligible for it.</summary>
-    internal bool WaitsForNodes =>
-        cause is ReplacementCause.NodeSilent or ReplacementCause.DiskFailed && NeedsOtherNode && CreateAt is null;
+    /// <summary>No other node is eligible for the task, or the other nodes decide whether it gets a stand-in.</summary>
+    internal bool WaitsForNodes => cause is ReplacementCause.NodeSilent or ReplacementCause.DiskFailed && NeedsOtherNode
+        && (CreateAt is null || !Context.IsLost(task));
 
     private ServiceContext Context => slot.Context;
     private DateTimeOffset Now => Context.Now;
@@ -146,7 +150,8 @@ internal readonly struct Replacement(Slot slot, ServiceTask task, ReplacementCau
             case ReplacementCause.NodeSilent or ReplacementCause.DiskFailed:
                 // A task that was not started yet may have waited for an older one to end.
                 var desired = task.DesiredState == TaskState.Ready ? TaskState.Ready : Context.FirstDesiredState;
-                return slot.CreateTask(desired, task) with { Replaces = link };
+                var isStandIn = cause == ReplacementCause.NodeSilent && !Context.IsLost(task);
+                return slot.CreateTask(desired, task) with { Replaces = isStandIn ? link with { IsStandIn = true } : link };
             case ReplacementCause.NodeDrained or ReplacementCause.Misplaced when !LeavesAtOnce:
                 return IsExclusive
                     ? slot.CreateTask(TaskState.Ready, task) with { Replaces = link, Handover = new() }

@@ -44,6 +44,12 @@ internal enum ReplacementCause
     /// <summary>It is a replacement that does not serve yet, and the old task's node is back or active again.</summary>
     Unneeded,
 
+    /// <summary>
+    /// It is a stand-in, and the old task serves again. Or it has found no room until the old task is lost, and gives way to a replacement
+    /// that may preempt.
+    /// </summary>
+    StandInEnded,
+
     /// <summary>Its node no longer satisfies its constraints: a label was removed, or a manager was demoted.</summary>
     Misplaced,
 

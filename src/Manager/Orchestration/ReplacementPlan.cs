@@ -128,10 +128,11 @@ internal static class ReplacementPlan
             ReplacementCause.NodeSilent => !isGlobal && context.IsOnSilentNode(task),
             ReplacementCause.NodeDrained => context.MustLeaveNode(task),
             ReplacementCause.DiskFailed => context.LeavesFailedDisk(task),
-            ReplacementCause.Superseded => context.MayStay(task) && slot.ReplacementOf(task) is { IsServing: true, Replaces.Target: null },
+            ReplacementCause.Superseded => context.MayStay(task) && IsSuperseded(slot, task),
             ReplacementCause.Rebalanced => context.MayStay(task) && slot.ReplacementOf(task) is { Replaces.Target: not null },
             ReplacementCause.Unneeded =>
                 task is { IsServing: false, Replaces.Target: null } && slot.ReplacedBy(task) is { } old && context.MayStay(old),
+            ReplacementCause.StandInEnded => task.Replaces?.IsStandIn == true && HasStoodIn(slot, task),
             ReplacementCause.Misplaced => context.IsMisplaced(task),
             ReplacementCause.Evicted => !context.IsPaused
                 && context.Index.EvictingSlots.Keys.SelectMany(id => context.State.Tasks.InSlot(task.ServiceId, id))
@@ -139,6 +140,18 @@ internal static class ReplacementPlan
             ReplacementCause.Outdated => slot.IsUpdatable && slot.UpdatesOf(task).Any(),
             _ => throw new System.Diagnostics.UnreachableException(),
         };
+    }
+
+    /// <summary>A stand-in takes the slot only from a task that does not serve.</summary>
+    private static bool IsSuperseded(Slot slot, ServiceTask old) =>
+        slot.ReplacementOf(old) is { IsServing: true, Replaces: { Target: null } link } && !(link.IsStandIn == true && old.IsServing);
+
+    private static bool HasStoodIn(Slot slot, ServiceTask standIn)
+    {
+        if (slot.ReplacedBy(standIn) is not { } old)
+            return false;
+        var isBack = old.IsServing && slot.Context.MayStay(old);
+        return isBack || (!standIn.OccupiesNode && slot.Context.IsLost(old));
     }
 
     private static bool IsAbandoned(Slot slot, ServiceTask task)

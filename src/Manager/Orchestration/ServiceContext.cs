@@ -148,16 +148,8 @@ internal sealed class ServiceContext(ClusterState state, Service service, DateTi
         && !LeavesFailedDisk(task);
 
     /// <summary>Only a task without data leaves, and only if its replacement may run beside it: its node may never stop it.</summary>
-    internal bool LeavesFailedDisk(ServiceTask task)
-    {
-        if (NodeOf(task)?.Status is not { State: NodeState.Ready, DataRootFailedAt: not null })
-            return false;
-        if (task is not { Slot: > 0, JobIteration: null } || service.Migration is not null)
-            return false;
-        var hasData = TaskVolumes.WritesStorage(task.Spec) || LocalVolumes.Names(task.Spec).Any() || HasExclusiveVolume(task.Spec);
-        var keepsAddresses = KeptAddresses.AreUsedBy(service.Spec) || KeptAddresses.HasFixed(task.Spec);
-        return !hasData && !keepsAddresses && service.Spec.UpdateConfig?.Order != "stop-first";
-    }
+    internal bool LeavesFailedDisk(ServiceTask task) =>
+        NodeOf(task)?.Status is { State: NodeState.Ready, DataRootFailedAt: not null } && StandInRules.MayRunTwice(state, service, task);
 
     /// <summary>Nothing waits for the end of such a task: it has no data, or is frozen because its data is on another node now.</summary>
     internal bool IsLeftOnFailedDisk(ServiceTask task) =>
@@ -191,6 +183,15 @@ internal sealed class ServiceContext(ClusterState state, Service service, DateTi
     }
 
     internal bool IsLost(ServiceTask task) => LostAt(task) <= now;
+
+    /// <summary>The time from which the task of a silent node is replaced: by a stand-in, or else when it is lost.</summary>
+    internal DateTimeOffset? ReplacedAt(ServiceTask task) => StandInRules.AppliesTo(state, service, task)
+        ? Decision.Earlier(StandInRules.FindStart(state, NodeOf(task)!), LostAt(task))
+        : LostAt(task);
+
+    /// <summary>The time from which a node that has come back counts as steady.</summary>
+    /// <remarks>A time ahead of the leader's is that of another manager, through which a client changed the node.</remarks>
+    internal DateTimeOffset SteadyAt(Node node) => node.UpdatedAt > now ? now : node.UpdatedAt + RejoinGrace;
 
     internal Node? NodeOf(ServiceTask task) => task.NodeId.Value is { Length: > 0 } ? state.Nodes.GetValueOrDefault(task.NodeId) : null;
 
@@ -235,9 +236,7 @@ internal sealed class ServiceContext(ClusterState state, Service service, DateTi
             if (node is not { Status: { State: NodeState.Ready, ShutdownAt: null }, Spec.Availability: not NodeAvailability.Drain }
                 || node.Status.DataRootFailedAt is not null || !PlacementConstraint.AllHold(placement, node))
                 continue;
-
-            // A time ahead of the leader's is that of another manager, through which a client changed the node.
-            first = Decision.Earlier(first, node.UpdatedAt > now ? now : node.UpdatedAt + RejoinGrace);
+            first = Decision.Earlier(first, SteadyAt(node));
             if (first <= now)
                 break;
         }

@@ -1,5 +1,6 @@
 using Orchestrator.Manager.Orchestration;
 using Orchestrator.Manager.State.Nodes;
+using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Scheduling;
@@ -74,6 +75,11 @@ internal static class ServiceOutcomePlan
         var lost = slots.Select(slot => slot.Old).OfType<ServiceTask>().Where(old => run.Scenario.Lost.Contains(old.NodeId)).ToList();
         if (lost.Count == 0)
             return "from the stop of its task until the new one has started";
+        var hasStandIns = run.Scenario.Lost.Count == 1
+            && lost.TrueForAll(old => StandInRules.AppliesTo(run.Before, run.Before.Services[old.ServiceId], old));
+        if (hasStandIns)
+            return $"until the node has been silent for {HumanDuration.Format(StandInRules.Delay(run.Before)).ToLowerInvariant()} "
+                + "and a new task has started";
         var timeout = NodeLoss.Timeout(run.Before);
         var wait = lost.SelectMany(old => TaskVolumes.Used(run.Before, old)).Where(volume => volume.Standbys.Count > 0)
             .Select(volume => FailoverPolicy.After(volume) ?? timeout).DefaultIfEmpty(timeout).Max();

@@ -154,6 +154,9 @@ public sealed record TaskReplacement
     /// <summary>Set by a rebalancing: the only node for the replacement. If it does not come up there, the old task stays.</summary>
     public NodeId? Target { get; init; }
 
+    /// <summary>True: the old task's node is down and not lost yet. If that node comes back in time, the old task stays.</summary>
+    public bool? IsStandIn { get; init; }
+
     /// <summary>Set by a rebalancing: its reason, for people.</summary>
     public string? Reason { get; init; }
 }

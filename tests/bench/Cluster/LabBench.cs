@@ -5,7 +5,7 @@ using System.Text.Json.Nodes;
 namespace Orchestrator.Tests.Bench.Cluster;
 
 /// <summary>
-/// Measures how long a cluster of five hosts (<c>orch lab</c>, three managers) takes to recover when its leader or a worker is cut off, and
+/// Measures how long a cluster of five hosts (<c>orch lab</c>, three managers) takes to recover when its leader is cut off, and
 /// to spread a service. Times count from before the command that cuts to the end of the wait. Docker Swarm's figures are recorded ones, of
 /// five hosts on such a machine.
 /// </summary>
@@ -17,16 +17,13 @@ internal static class LabBench
     {
         var rounds = arguments.Length > 0 ? int.Parse(arguments[0], CultureInfo.InvariantCulture) : 10;
         await using var lab = await BenchLab.UpAsync(hosts: 5, managers: 3);
-        List<double> leader = [], worker = [], start = [];
+        List<double> leader = [], start = [];
         for (var round = 0; round < rounds; round++)
             leader.Add(await CutLeaderAsync(lab, round));
-        for (var round = 0; round < rounds; round++)
-            worker.Add(await CutWorkerAsync(lab));
         for (var round = 0; round < rounds; round++)
             start.Add(await StartAsync(lab));
 
         Print("leader cut off: next write through a survivor", leader, 18.4);
-        Print("worker cut off: its tasks run elsewhere", worker, 18.5);
         Print("30 replicas over 5 hosts: create to running", start, 3.5);
         return 0;
     }
@@ -58,27 +55,11 @@ internal static class LabBench
         return took;
     }
 
-    private static async Task<double> CutWorkerAsync(BenchLab lab)
-    {
-        const int replicas = 10;
-        await CreateAsync(lab, replicas);
-        await RunningAsync(lab, replicas, elsewhereThan: null);
-        var cut = await lab.NodeAsync("host5");
-        var began = Stopwatch.GetTimestamp();
-        await lab.RunAsync("cut", "host5");
-        await RunningAsync(lab, replicas, elsewhereThan: cut);
-        var took = Stopwatch.GetElapsedTime(began).TotalSeconds;
-        await lab.RunAsync("heal");
-        await lab.ReadyAsync();
-        await RemoveAsync(lab);
-        return took;
-    }
-
     private static async Task<double> StartAsync(BenchLab lab)
     {
         var began = Stopwatch.GetTimestamp();
         await CreateAsync(lab, 30);
-        await RunningAsync(lab, 30, elsewhereThan: null);
+        await RunningAsync(lab, 30);
         var took = Stopwatch.GetElapsedTime(began).TotalSeconds;
         await RemoveAsync(lab);
         return took;
@@ -97,10 +78,10 @@ internal static class LabBench
         ["Mode"] = new JsonObject { ["Replicated"] = new JsonObject { ["Replicas"] = replicas } },
     });
 
-    private static async Task RunningAsync(BenchLab lab, int replicas, string? elsewhereThan)
+    private static async Task RunningAsync(BenchLab lab, int replicas)
     {
         while ((await lab.Driver("host1").GetAsync("tasks")).AsArray().Count(t => t!["DesiredState"]!.GetValue<string>() == "running"
-            && t["Status"]!["State"]!.GetValue<string>() == "running" && t["NodeID"]?.GetValue<string>() != elsewhereThan) < replicas)
+            && t["Status"]!["State"]!.GetValue<string>() == "running") < replicas)
             await Task.Delay(TimeSpan.FromMilliseconds(5), TimeProvider.System);
     }
 

@@ -1,16 +1,18 @@
+using System.Diagnostics;
 using System.Globalization;
 using Orchestrator.Tests.Bench.Network;
 
 namespace Orchestrator.Tests.Bench.Services;
 
 /// <summary>
-/// Four changes of a service on three managers and two workers, orch against Docker Swarm: the same requests by the same driver, in turn.
-/// Each is timed from its request until the managers show every new task running. With <c>ORCH_RELEASED_BINARY</c>, that
+/// Four changes of a service and the loss of a worker, on three managers and two workers. orch and Docker Swarm get the same requests by
+/// the same driver, in turn. Each step is timed until the managers show every new task running. With <c>ORCH_RELEASED_BINARY</c>, that
 /// version takes part too.
 /// </summary>
 internal static class FiveHostBench
 {
-    private static readonly string[] Titles = ["one replica", "30 replicas", "update of 30, 10 at a time", "scale from 30 to 60"];
+    private static readonly string[] Titles =
+        ["one replica", "30 replicas", "update of 30, 10 at a time", "scale from 30 to 60", "a lost worker's replicas run again"];
 
     internal static async Task<int> RunAsync(string[] arguments)
     {
@@ -26,7 +28,7 @@ internal static class FiveHostBench
         for (var round = 0; round <= rounds; round++)
         {
             foreach (var side in sides)
-                side.Rounds.Add(await OnceAsync(side.Api));
+                side.Rounds.Add([.. await OnceAsync(side.Api), round == 0 ? 0 : await LoseWorkerAsync(hosts, side.Api)]);
         }
 
         for (var step = 0; step < Titles.Length; step++)
@@ -62,6 +64,31 @@ internal static class FiveHostBench
         return [one, thirty, update, scale];
     }
 
+    /// <summary>Seconds from cutting the last worker off until ten replicas run on the other nodes.</summary>
+    private static async Task<double> LoseWorkerAsync(Hosts hosts, EngineDriver api)
+    {
+        const int Replicas = 10;
+        await api.StartServiceAsync("spread", "busybox:latest", Replicas, 9002, "bench");
+        var worker = (await api.GetAsync("nodes")).AsArray().Single(node => (string?)node!["Status"]!["Addr"] == Hosts.LastAddress)!["ID"]!;
+        if (await CountElsewhereAsync() == Replicas)
+            throw new InvalidOperationException("the last worker has no replica");
+        var began = Stopwatch.GetTimestamp();
+        await hosts.SetLastLinkAsync(api, "down");
+        while (await CountElsewhereAsync() < Replicas)
+            await Task.Delay(TimeSpan.FromMilliseconds(50), TimeProvider.System);
+        var took = Stopwatch.GetElapsedTime(began).TotalSeconds;
+        await hosts.SetLastLinkAsync(api, "up");
+        while ((string?)(await api.GetAsync($"nodes/{worker}"))["Status"]!["State"] != "ready")
+            await Task.Delay(TimeSpan.FromMilliseconds(200), TimeProvider.System);
+        await api.RemoveServiceAsync("spread");
+        await Task.Delay(TimeSpan.FromSeconds(2), TimeProvider.System);
+        return took;
+
+        async Task<int> CountElsewhereAsync() => (await api.GetAsync("tasks")).AsArray().Count(task =>
+            ((string?)task!["DesiredState"], (string?)task["Status"]!["State"]) is ("running", "running")
+            && (string?)task["NodeID"] != (string?)worker);
+    }
+
     /// <summary>The kernel goes on removing links and cgroups of the step before for a while.</summary>
     private static async Task<double> TimeAsync(Func<Task<double>> step)
     {
@@ -72,8 +99,14 @@ internal static class FiveHostBench
     /// <summary>Clusters of five daemons, whose namespaces share a bridge in that of the first.</summary>
     private sealed class Hosts : IAsyncDisposable
     {
+        internal const string LastAddress = "198.51.100.5";
+
         private readonly List<PeerDaemon> daemons = [];
         private readonly List<EngineDriver> drivers = [];
+
+        /// <summary>Sets the bridge's port of a cluster's last host up or down.</summary>
+        internal Task SetLastLinkAsync(EngineDriver cluster, string state) =>
+            BenchProgram.RunAsync(daemons[5 * drivers.IndexOf(cluster)].Pid, $"ip link set port4 {state}");
 
         /// <returns>The API of the first manager.</returns>
         internal async Task<EngineDriver> JoinAsync(string name, string command)

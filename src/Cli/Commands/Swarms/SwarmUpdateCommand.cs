@@ -25,7 +25,8 @@ internal static class SwarmUpdateCommand
         var expiry = Flags.Text("--cert-expiry", "Validity period for node certificates (ns|us|ms|s|m|h)", "duration");
         var heartbeat = Flags.Text("--dispatcher-heartbeat", "Dispatcher heartbeat period (ns|us|ms|s|m|h)", "duration");
         var lost = Flags.Text(
-            "--node-lost-after", "Time from a node's last heartbeat until its tasks are replaced (ns|us|ms|s|m|h)", "duration");
+            "--node-lost-after", "Time from a node's last heartbeat until any of its tasks is replaced (ns|us|ms|s|m|h), or \"default\"",
+            "duration");
         var history = Flags.Text("--task-history-limit", "Task history retention limit", "int");
         return new Command("update", "Change cluster settings: HTTPS certificates, alerts, dashboard, logins, proxy, encryption and backups")
             .WithAction(shell, [locked, expiry, heartbeat, lost, history], async (call, stop) =>
@@ -39,12 +40,16 @@ internal static class SwarmUpdateCommand
                 spec = spec with { CaConfig = spec.CaConfig with { NodeCertExpiry = validity } };
             if (FlagValues.Parse(call, heartbeat, Compose.Values.GoDurations.Parse) is { } period)
                 spec = spec with { Dispatcher = spec.Dispatcher with { HeartbeatPeriod = period } };
-            if (FlagValues.Parse(call, lost, Compose.Values.GoDurations.Parse) is { } lostAfter)
+            if (call.Get(lost) == "default")
+                spec = spec with { Dispatcher = spec.Dispatcher with { NodeLostAfter = null } };
+            else if (FlagValues.Parse(call, lost, Compose.Values.GoDurations.Parse) is { } lostAfter)
                 spec = spec with { Dispatcher = spec.Dispatcher with { NodeLostAfter = lostAfter } };
             if (FlagValues.Count(call, history) is { } limit)
                 spec = spec with { Orchestration = spec.Orchestration with { TaskHistoryRetentionLimit = (long)limit } };
+            var path = EngineClient.Query(
+                "/swarm/update", ("version", $"{swarm.Version.Index}"), ("setNodeLostAfter", call.Has(lost) ? "1" : null));
             var warnings = await call.Client.SendRawAsync(
-                HttpMethod.Post, EngineClient.Query("/swarm/update", ("version", $"{swarm.Version.Index}")), ModelJson.Write(spec),
+                HttpMethod.Post, path, ModelJson.Write(spec),
                 static body => body.Length == 0 ? [] : ModelJson.Read<ServiceUpdateReply>(body).Warnings, stop);
             await call.Shell.Out.WriteLineAsync("Swarm updated.");
             await call.WarnAsync(warnings);

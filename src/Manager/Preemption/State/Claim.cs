@@ -16,10 +16,11 @@ internal sealed record Claim(Service Service, ServicePriority Priority, bool IsL
     /// <summary>The services that it depends on, directly or through others. They lose only spare replicas.</summary>
     internal required IReadOnlySet<ServiceId> Dependencies { get; init; }
 
-    /// <summary>Null if the task preempts nothing: it needs no room, is a preview's, or is only moved by a rebalancing.</summary>
+    /// <summary>Null if the task preempts nothing: it needs no room, is a preview's, or only moves or stands in for another.</summary>
     internal static Claim? For(ClusterState state, ServiceTask task)
     {
-        if (!PreemptionRules.Reserves(task.Spec) || task is { Replaces.Target: not null, OccupiesNode: false })
+        var isOptional = task is { Replaces: { Target: not null } or { IsStandIn: true }, OccupiesNode: false };
+        if (isOptional || !PreemptionRules.Reserves(task.Spec))
             return null;
         if (!state.Services.TryGetValue(task.ServiceId, out var service) || PreemptionRules.IsPreview(state, service))
             return null;

@@ -138,6 +138,12 @@ public static class ClusterCapabilities
         ],
     });
 
+    /// <summary>An older leader would stop the task of a node that is only down, as soon as its stand-in serves.</summary>
+    public static ClusterCapability StandIns { get; } = Add(new("a stand-in", Release16, CapabilityScope.Managers)
+    {
+        StoredProperties = ["IsStandIn"],
+    });
+
     private static ClusterCapability Add(ClusterCapability capability)
     {
         Entries.Add(capability);

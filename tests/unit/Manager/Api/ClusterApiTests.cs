@@ -183,6 +183,17 @@ public sealed class ClusterApiTests : ShopScene
         Assert.Null(Assert.IsType<UpdateSwarm>(Assert.Single(node.Proposed)).Spec.Dispatcher.NodeLostAfter);
     }
 
+    [Theory]
+    [InlineData("""{"NodeLostAfter":30000000000}""", 30)]
+    [InlineData("{}", null)]
+    public async Task The_flag_sets_the_time_until_a_node_is_lost_also_to_that_of_the_default(string dispatcher, int? seconds)
+    {
+        var node = new FakeNode { Current = Cluster.State() };
+        var call = await node.SendAsync("POST", "/swarm/update?version=0&setNodeLostAfter=1", $$"""{"Dispatcher":{{dispatcher}}}""");
+        Assert.Equal(200, call.Status);
+        Assert.Equal(seconds, (int?)Assert.IsType<UpdateSwarm>(Assert.Single(node.Proposed)).Spec.Dispatcher.NodeLostAfter?.TotalSeconds);
+    }
+
     [Fact]
     public async Task A_tasks_network_has_Dockers_members()
     {

@@ -1,4 +1,5 @@
 using Orchestrator.Manager.Dispatch;
+using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Tests.Unit.Manager.Dispatch;
@@ -27,10 +28,10 @@ public sealed class HeartbeatTests
     [InlineData(1000, 10)]
     [InlineData(10_000, 100)]
     public void The_period_grows_so_that_the_leader_is_asked_no_more_than_so_often(int nodes, double seconds) =>
-        Assert.Equal(TimeSpan.FromSeconds(seconds), Heartbeats.Period(Second, nodes));
+        Assert.Equal(TimeSpan.FromSeconds(seconds), HeartbeatRate.Period(Second, nodes));
 
     [Fact]
-    public void A_longer_period_that_was_asked_for_stays() => Assert.Equal(Second * 5, Heartbeats.Period(Second * 5, 100));
+    public void A_longer_period_that_was_asked_for_stays() => Assert.Equal(Second * 5, HeartbeatRate.Period(Second * 5, 100));
 
     [Theory]
     [InlineData(10.003, 1, 0.99, 11)]
