@@ -1,4 +1,5 @@
 using Orchestrator.Manager.Api;
+using Orchestrator.Manager.Deploys.Changes;
 using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Proposals;

@@ -1,4 +1,4 @@
-using Orchestrator.Manager.Deploys;
+using Orchestrator.Manager.Deploys.Changes;
 using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Changes;
@@ -142,7 +142,8 @@ public sealed class ConfirmedChangeTests
     public async Task A_watch_gets_the_result_of_the_deploy_that_its_form_has_begun(bool fails)
     {
         await scene.Files.RunAsync(scene.Read(One));
-        var watch = FormDeployPlan.Begin(new() { Name = "shop", Source = "", Tag = "" }, "c0ffee", scene.Files.Users.Scene.Now);
+        var acceptedAt = scene.Files.State.Deploys["shop"].Status.StartedAt;
+        var watch = FormDeployPlan.Begin(new() { Name = "shop", Source = "", Tag = "" }, "c0ffee", acceptedAt);
         Assert.Same(watch, FormDeployPlan.Follow(watch, scene.Files.State));
 
         scene.End(fails ? DeployAction.Fail : DeployAction.Continue);

@@ -1,7 +1,7 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Model;
 
-namespace Orchestrator.Manager.Deploys;
+namespace Orchestrator.Manager.Deploys.Changes;
 
 /// <summary>Gives a watch the result of the deploy that its form has begun. No run of the watch waits for that deploy.</summary>
 public static class FormDeployPlan
