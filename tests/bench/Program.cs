@@ -96,7 +96,7 @@ static int Usage()
           proxy tcp [ROUNDS [SECONDS]]  small messages and bytes through a TCP route on one CPU, beside Traefik, which must be on PATH
           rpc [SECONDS]       calls and streams between two members, 1 and 64 at once
           writes [ROUNDS] [--clients 1,64,512] [--sync-delay MS] [--only orch|etcd] [--former BINARY]   writes of 256 bytes through three managers, beside etcd or another release (packages: etcd-server iproute2 util-linux; gcc for --sync-delay)
-          lab [ROUNDS]        five hosts: leader cut off, worker cut off, 30 replicas spread; beside recorded figures of Docker Swarm
+          lab [ROUNDS]        five hosts: leader cut off, 30 replicas spread; beside recorded figures of Docker Swarm
           scale AGENTS TASKS [OPTIONS]  three managers and simulated agents: rate, latency, memory, a change of leader; --day SECONDS: random operations with invariants (packages: iproute2 util-linux)
           scale chart SVG RESULTS…  time and memory against size, from the files of scale --save
           small FORMER-BINARY [ROUNDS]  1 and 30 replicas, memory, leader cut off; beside another release (package: iproute2)
