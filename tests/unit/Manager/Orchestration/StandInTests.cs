@@ -1,5 +1,6 @@
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 
@@ -10,12 +11,6 @@ public sealed class StandInTests
 {
     private static readonly NodeId Two = new("node-2"), Three = new("node-3");
     private readonly Scene scene = new(3);
-
-    public StandInTests()
-    {
-        foreach (var node in scene.State.Nodes.Keys.ToList())
-            Register(node, Release.Version);
-    }
 
     private List<ServiceTask> Live => [.. scene.Tasks.Where(task => task.IsLive)];
 
@@ -152,6 +147,8 @@ public sealed class StandInTests
         Assert.True(scene.State.Tasks.Find(batch)!.IsLive);
 
         Pass(5);
+        scene.Report(Live.Single(task => task.Replaces is not null), TaskState.Ready);
+        Pass(1);
         Assert.False(scene.State.Tasks.Find(batch)!.IsLive);
     }
 
@@ -190,6 +187,6 @@ public sealed class StandInTests
     {
         var node = scene.State.Nodes[id];
         var description = node.Description! with { Engine = node.Description.Engine with { EngineVersion = release } };
-        scene.Do(new RegisterNode(id, description, node.Status.Addr!) { At = scene.Now, Rules = ApplyRules.Newest });
+        Assert.Null(scene.Do(new RegisterNode(id, description, "") { At = scene.Now, Rules = ApplyRules.Newest }).Outcome.Refusal);
     }
 }
