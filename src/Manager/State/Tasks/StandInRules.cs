@@ -40,7 +40,7 @@ internal static class StandInRules
         return runsBesideItself && !isMember && MayRunTwice(state, service, task) && !SharedFolderMounts.AreMountedBy(task.Spec);
     }
 
-    /// <summary>Null if the node's tasks wait until it is lost: it is known to be slow, has announced its stop, or is one of many.</summary>
+    /// <summary>Null if the node's tasks wait until it is lost: it is slow, has announced its stop, or is one of many.</summary>
     internal static DateTimeOffset? FindStart(ClusterState state, Node node)
     {
         if (node.Status is not { State: NodeState.Down, SilentSince: { } since, Stop: null })

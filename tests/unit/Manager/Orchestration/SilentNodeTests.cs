@@ -11,9 +11,9 @@ public sealed class SilentNodeTests
     private readonly Scene scene = new(2);
 
     [Fact]
-    public void A_node_that_is_back_in_time_keeps_its_tasks()
+    public void A_node_that_is_back_in_time_keeps_its_tasks_that_get_no_stand_in()
     {
-        Run(Scene.Spec("web", 2));
+        Run(Scene.Spec("web", 2) with { UpdateConfig = new() { Order = "stop-first" } });
         var before = Ids();
         MissHeartbeats();
         scene.Advance(26);

@@ -29,7 +29,7 @@ public sealed class WhatIfTests
         Assert.Equal((WhatIfVerdict.Survives, new WhatIfQuorum(3, 2, true)), (report.Verdict, report.Quorum));
         Assert.Equal(["api Moves", "web Moves", "agent Stops"], report.Tasks.Select(task => $"{task.Service} {task.Outcome}"));
         Assert.Equal(["agent 3 2 2", "api 1 0 1", "web 3 2 3"], report.Services.Select(s => $"{s.Name} {s.Before} {s.Lowest} {s.After}"));
-        AssertFinding(report, "api (api.test) would be down until the node is considered lost (30 seconds)");
+        AssertFinding(report, "api (api.test) would be down until the node has been silent for 4 seconds");
         AssertFinding(report, "api has run only on host-1");
     }
 
