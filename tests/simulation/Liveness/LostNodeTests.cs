@@ -20,12 +20,14 @@ public sealed class LostNodeTests
             lab.CutNode(5);
             lab.RunFor(TimeSpan.FromSeconds(seconds));
             lab.Heal();
-            lab.RunFor(TimeSpan.FromSeconds(10));
+            lab.RunFor(TimeSpan.FromSeconds(15));
+            Assert.Equal(before.ToHashSet(), lab.Running.ToHashSet());
+            var others = lab.State.Tasks.Scan().Where(t => !before.Contains(t.Id));
+            Assert.All(others, t => Assert.True(seconds > 2 && t.Replaces?.IsStandIn == true));
         }
 
-        Assert.Equal(before, lab.State.Tasks.Scan().Select(t => t.Id));
         Assert.All(before, t => Assert.Equal(1, lab.Hosts.Sum(h => h.Starts(t))));
-        Assert.DoesNotContain(lab.Hosts.SelectMany(h => h.History), s => s.What is "stop" or "remove");
+        Assert.DoesNotContain(lab.Hosts[4].History, s => s.What is "stop" or "remove");
     }
 
     [Theory]
@@ -45,7 +47,7 @@ public sealed class LostNodeTests
 
     [Theory]
     [MemberData(nameof(Seeds))]
-    public void Tasks_of_a_worker_that_is_cut_off_run_elsewhere_after_thirty_seconds(ulong seed)
+    public void Tasks_of_a_worker_that_is_cut_off_run_elsewhere_within_six_seconds_and_keep_their_slots_for_thirty(ulong seed)
     {
         var lab = Running(seed);
         lab.RunFor(TimeSpan.FromMilliseconds(seed * 97));
@@ -55,7 +57,9 @@ public sealed class LostNodeTests
             s => s.Tasks.Scan().Count(
                 t => t is { Slot: > 0, DesiredState: TaskState.Running, Status.State: TaskState.Running }
                     && t.NodeId != LivenessLab.Id(5)) == 10,
-            TimeSpan.FromSeconds(33), "ten replicas run on the other nodes");
+            TimeSpan.FromSeconds(6), "ten replicas run on the other nodes");
+        took += lab.Until(
+            s => lost.Any(t => s.Tasks[t].DesiredState > TaskState.Running), TimeSpan.FromSeconds(33) - took, "the node is lost");
         Assert.True(took > TimeSpan.FromSeconds(28), "the node could have come back");
         Assert.Equal([LivenessLab.Id(5)], lab.EverDown);
         Assert.Superset(lost, lab.Hosts[4].Running.ToHashSet()); // it serves on

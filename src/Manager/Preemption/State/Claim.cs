@@ -19,8 +19,7 @@ internal sealed record Claim(Service Service, ServicePriority Priority, bool IsL
     /// <summary>Null if the task preempts nothing: it needs no room, is a preview's, or only moves or stands in for another.</summary>
     internal static Claim? For(ClusterState state, ServiceTask task)
     {
-        var isOptional = task is { Replaces: { Target: not null } or { IsStandIn: true }, OccupiesNode: false };
-        if (isOptional || !PreemptionRules.Reserves(task.Spec))
+        if (task is { IsTentative: true, OccupiesNode: false } || !PreemptionRules.Reserves(task.Spec))
             return null;
         if (!state.Services.TryGetValue(task.ServiceId, out var service) || PreemptionRules.IsPreview(state, service))
             return null;

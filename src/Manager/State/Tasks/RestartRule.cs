@@ -84,7 +84,7 @@ internal static class RestartRule
     /// </summary>
     private static ulong CountRestarts(IReadOnlyList<ServiceTask> slot, ServiceTask task, TimeSpan window)
     {
-        var same = slot.Where(t => t.SpecVersion == task.SpecVersion && !IsFailedMove(t)).ToList();
+        var same = slot.Where(t => t.SpecVersion == task.SpecVersion && !HasGivenWay(t)).ToList();
         var (count, ran) = (0UL, TimeSpan.Zero);
         for (var i = same.Count - 1; i > 0; i--)
         {
@@ -96,8 +96,8 @@ internal static class RestartRule
 
         return count;
 
-        // A rebalancing's task that never took over was no attempt of the slot.
-        bool IsFailedMove(ServiceTask other) => other is { Replaces: { Target: not null } link, IsLive: false }
+        // A tentative task that never took over was no attempt of the slot.
+        bool HasGivenWay(ServiceTask other) => other is { IsTentative: true, Replaces: { } link, IsLive: false }
             && (other.RunningSince is null || slot.Any(t => t.Id == link.TaskId && (t.IsLive || t.Id == task.Id)));
     }
 }

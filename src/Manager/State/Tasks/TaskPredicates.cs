@@ -29,6 +29,9 @@ internal static class TaskPredicates
         /// <summary>It is prepared, or on its way there, and starts only after the slot's old task has ended.</summary>
         internal bool AwaitsHandover => task is { Handover: not null, DesiredState: TaskState.Ready };
 
+        /// <summary>A rebalancing has created it, or it is a stand-in: the task that it is to replace may keep the slot.</summary>
+        internal bool IsTentative => task.Replaces is { Target: not null } or { IsStandIn: true };
+
         /// <summary>Its node, or the one that a rebalancing has chosen for it. Empty while any node may take it.</summary>
         internal NodeId RequiredNode => task.Replaces?.Target ?? task.NodeId;
 

@@ -68,6 +68,22 @@ public sealed class StandInTests
     }
 
     [Fact]
+    public void A_stand_in_that_has_given_way_uses_up_no_restart()
+    {
+        var spec = Scene.Spec("web", 3);
+        var old = Run(spec with { TaskTemplate = spec.TaskTemplate with { RestartPolicy = new() { MaxAttempts = 1 } } });
+        FallSilent(Two);
+        Pass(10);
+        Register(Two, Release.Version);
+        Pass(20);
+
+        scene.Report(scene.State.Tasks.Find(old)!, TaskState.Failed);
+        Pass(30);
+
+        Assert.Equal(3, Live.Count(task => task.IsServing));
+    }
+
+    [Fact]
     public void Nodes_that_fall_silent_together_get_no_stand_ins_until_only_one_is_left()
     {
         Run(Scene.Spec("web", 3));
