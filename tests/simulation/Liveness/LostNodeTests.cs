@@ -50,7 +50,7 @@ public sealed class LostNodeTests
     public void Tasks_of_a_worker_that_is_cut_off_run_elsewhere_within_six_seconds_and_keep_their_slots_for_thirty(ulong seed)
     {
         var lab = Running(seed);
-        lab.RunFor(TimeSpan.FromMilliseconds(seed * 97));
+        lab.RunFor(Soon + TimeSpan.FromMilliseconds(seed * 97)); // a node that has just joined takes no replacements
         lab.CutNode(5);
         var lost = lab.Hosts[4].Running.ToHashSet();
         var took = lab.Until(
