@@ -224,6 +224,9 @@ public sealed record NodeStatus
     /// </summary>
     public DateTimeOffset? SilentSince { get; init; }
 
+    /// <summary>The latest <see cref="SilentSince"/>, which stays when the node is back. Not in Docker's API.</summary>
+    public DateTimeOffset? LastSilentSince { get; init; }
+
     /// <summary>The time at which the node announced its shutdown; null once it has started again. Not in Docker's API.</summary>
     public DateTimeOffset? ShutdownAt { get; init; }
 

@@ -52,7 +52,8 @@ public sealed class SlotJudge(string slot)
     {
         // An update that starts first and is rolled back leaves the older task running, and the failed one as the slot's newest.
         var isPaused = service.UpdateStatus is { IsPaused: true };
-        var newest = tasks.MaxBy(t => (!isPaused && t.DesiredState <= TaskState.Running, t.CreatedAt, t.Version.Index))!;
+        var newest = tasks.MaxBy(
+            t => (!isPaused && t.DesiredState <= TaskState.Running, !IsIdleStandIn(t), t.CreatedAt, t.Version.Index))!;
         Remember(tasks, newest, service);
         IsWaiting = false;
         if (TaskFaults.IsLost(newest, downNodes) && !service.Spec.Mode.IsGlobal)
@@ -78,6 +79,9 @@ public sealed class SlotJudge(string slot)
         var hasFailed = !newest.Status.State.IsTerminal() || failures.Exists(t => t.Id == newest.Id);
         return hasFailed && failures.Count > 0 ? DescribeFailures(newest, now) : null;
     }
+
+    /// <summary>Until a stand-in runs, the slot's trouble is the node of the old task.</summary>
+    private static bool IsIdleStandIn(ServiceTask task) => task is { Replaces.IsStandIn: true, Status.State: < TaskState.Running };
 
     /// <summary>The time for which the failing check is expected to fail.</summary>
     internal static TimeSpan StartPeriod(SlotFailure wait) =>

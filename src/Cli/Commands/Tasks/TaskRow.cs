@@ -89,7 +89,12 @@ internal sealed record TaskRow(ServiceTask Task, string Name, string Node, bool 
         Terminal = new() { Optional = ["DesiredState", "Image", "ID", "Ports"], Errors = ["Error", "NextAttempt", "CleanStart", "Moved"] },
     };
 
-    private static string? Moved(ServiceTask task) => task.PreemptedBy is { } name ? $"preempted by {name}" : task.Replaces?.Reason;
+    private static string? Moved(ServiceTask task) => task switch
+    {
+        { PreemptedBy: { } name } => $"preempted by {name}",
+        { Replaces.IsStandIn: true } => "stand-in for a task whose node fell silent",
+        _ => task.Replaces?.Reason,
+    };
 
     private static string State(ServiceTask task, DateTimeOffset now) =>
         $"{task.Status.State} {Humanized.Ago(task.Status.Timestamp, now).ToLowerInvariant()}";

@@ -101,7 +101,10 @@ internal static class NodeSteps
             (node, description) = WireGuardSteps.Register(draft, node, description);
             var conditions = draft.Has(ApplyChanges.NodeConditions) ? command.Conditions : [];
             var hasNumbers = draft.Has(ApplyChanges.NodeNumbers);
-            var status = new NodeStatus { State = NodeState.Ready, Addr = address, Conditions = conditions };
+            var status = new NodeStatus
+            {
+                State = NodeState.Ready, Addr = address, Conditions = conditions, LastSilentSince = node.Status.LastSilentSince,
+            };
             if (draft.Has(ApplyChanges.FailedDisks))
                 status = WithFailedDisks(status);
             var next = node with
@@ -222,7 +225,10 @@ internal static class NodeSteps
         {
             var since = draft.Has(ApplyChanges.NodeLossTimeout) ? command.SilentSince : null;
             var message = node.Status.ShutdownAt is null ? command.Message : "the node has shut down";
-            draft.Record(node with { Status = node.Status with { State = command.State, Message = message, SilentSince = since } });
+            var status = node.Status with { State = command.State, Message = message, SilentSince = since };
+            if (since is not null && draft.Has(ClusterCapabilities.StandIns))
+                status = status with { LastSilentSince = since };
+            draft.Record(node with { Status = status });
         }
     }
 }

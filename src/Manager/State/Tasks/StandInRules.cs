@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.State.Tables;
@@ -21,6 +22,9 @@ internal static class StandInRules
 
     /// <summary>If more than one node, and more than one in this many, fall silent together, the leader's network is suspect.</summary>
     private const int NodesPerFailure = 10;
+
+    /// <summary>The times at which the nodes of a state last fell silent. Every task of a silent node asks for them.</summary>
+    private static readonly ConditionalWeakTable<ClusterState, DateTimeOffset[]> Silences = [];
 
     /// <summary>The time from a node's last heartbeat until its tasks get stand-ins.</summary>
     internal static TimeSpan Delay(ClusterState state) =>
@@ -47,9 +51,7 @@ internal static class StandInRules
             return null;
         if (node.Status.Conditions.Any(condition => condition.Type == ConditionTypes.CpuPressure))
             return null;
-        var (window, limit) = (NodeLoss.Timeout(state), Math.Max(1, state.Nodes.Count / NodesPerFailure));
-        var silentTogether = state.NodeIndex.Down.Values.Where(other => (other.Status.SilentSince - since)?.Duration() < window);
-        return silentTogether.Skip(limit).Any() ? null : state.CountedFrom(since) + Delay(state);
+        return IsOneOfMany(state, since) ? null : state.CountedFrom(since) + Delay(state);
     }
 
     /// <summary>The task has no data and no address of its own, and its service allows a second task in its slot.</summary>
@@ -61,5 +63,16 @@ internal static class StandInRules
             || ClusterVolumeRules.AreExclusive(state, task.Spec);
         var keepsAddresses = KeptAddresses.AreUsedBy(service.Spec) || KeptAddresses.HasFixed(task.Spec);
         return !hasData && !keepsAddresses && service.Spec.UpdateConfig?.Order != "stop-first";
+    }
+
+    /// <summary>Nodes that are back count too. Otherwise the last one to return from a partition would seem to have failed alone.</summary>
+    private static bool IsOneOfMany(ClusterState state, DateTimeOffset since)
+    {
+        var (window, limit) = (NodeLoss.Timeout(state), Math.Max(1, state.Nodes.Count / NodesPerFailure));
+        var times = Silences.GetValue(
+            state, static known => [.. known.Nodes.Values.Select(node => node.Status.LastSilentSince).OfType<DateTimeOffset>().Order()]);
+        var found = times.AsSpan().BinarySearch(since - window);
+        var firstTooMany = (found < 0 ? ~found : found) + limit;
+        return firstTooMany < times.Length && times[firstTooMany] < since + window;
     }
 }

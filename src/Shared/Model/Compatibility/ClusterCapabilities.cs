@@ -141,7 +141,7 @@ public static class ClusterCapabilities
     /// <summary>An older leader would stop the task of a node that is only down, as soon as its stand-in serves.</summary>
     public static ClusterCapability StandIns { get; } = Add(new("a stand-in", Release16, CapabilityScope.Managers)
     {
-        StoredProperties = ["IsStandIn"],
+        StoredProperties = ["IsStandIn", "LastSilentSince"],
     });
 
     private static ClusterCapability Add(ClusterCapability capability)

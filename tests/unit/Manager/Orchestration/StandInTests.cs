@@ -3,6 +3,8 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Shared.Verdicts;
 
 namespace Orchestrator.Tests.Unit.Manager.Orchestration;
 
@@ -84,7 +86,7 @@ public sealed class StandInTests
     }
 
     [Fact]
-    public void Nodes_that_fall_silent_together_get_no_stand_ins_until_only_one_is_left()
+    public void Nodes_that_fall_silent_together_get_no_stand_ins_although_they_return_one_by_one()
     {
         Run(Scene.Spec("web", 3));
         FallSilent(Two, Three);
@@ -92,9 +94,9 @@ public sealed class StandInTests
         Assert.Empty(StandIns);
 
         Register(Three, Release.Version);
-        Pass(1);
+        Pass(12);
 
-        Assert.Single(StandIns);
+        Assert.Empty(StandIns);
     }
 
     [Fact]
@@ -161,6 +163,10 @@ public sealed class StandInTests
         Pass(26);
         Assert.Equal(TaskState.Pending, Assert.Single(StandIns).Status.State);
         Assert.True(scene.State.Tasks.Find(batch)!.IsLive);
+        var (slot, down) = (Live.FindAll(task => task.NodeId == silent || task.Replaces is not null), scene.State.Nodes[silent]);
+        var failure = new SlotJudge("2").Find(
+            slot, scene.State.Services[slot[0].ServiceId], new Dictionary<NodeId, Node> { [silent] = down }, scene.Now);
+        Assert.Equal(ProblemTypes.TaskNodeDown, failure?.Type);
 
         Pass(5);
         scene.Report(Live.Single(task => task.Replaces is not null), TaskState.Ready);
