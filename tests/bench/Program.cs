@@ -16,6 +16,7 @@ using Orchestrator.Tests.Bench.Scale;
 using Orchestrator.Tests.Bench.Scheduling;
 using Orchestrator.Tests.Bench.Services;
 using Orchestrator.Tests.Bench.SharedFolders;
+using Orchestrator.Tests.Bench.Survey;
 using Orchestrator.Tests.Bench.Volumes;
 
 return args switch
@@ -27,6 +28,7 @@ return args switch
     ["search", .. var rest] => await SearchBench.RunAsync(rest),
     ["services", .. var rest] => await ServiceStart.RunAsync(rest),
     ["stacks", .. var rest] => await LargeStackBench.RunAsync(rest),
+    ["survey", .. var rest] => await SurveyBench.RunAsync(rest),
     ["updates", .. var rest] => await ServiceUpdateRun.RunAsync(rest),
     ["five-hosts", .. var rest] => await FiveHostBench.RunAsync(rest),
     ["traffic", .. var rest] => await UpdateTraffic.RunAsync(rest),
@@ -79,6 +81,7 @@ static int Usage()
           history [SERVICES…]  a week of one node's history: time and memory for a minute, its size, and the time to read it
           services [ROUNDS [alone]]  service create → replicas running, beside Docker Swarm (packages: docker.io iproute2)
           stacks [ROUNDS [SERVICES [all]]]  CPU time of client and daemon for 300 services with volumes, beside 30; the idle daemon
+          survey [ROW…] [INTERFACE…]  every feature through orch, laptop, docker and dashboard, for two sizes, beside its peer (packages: chromium docker.io iproute2 openssh-server restic rsync)
           exec [ROUNDS]       exec true in a running container, beside Docker (package: docker.io)
           commands [ROUNDS]   service ls, ps, exec and run --rm as whole commands, beside Docker's client and daemon (packages: docker.io iproute2)
           updates [ROUNDS [alone]]   rolling update of 30 replicas under requests, beside Docker Swarm (packages: docker.io iproute2 util-linux)
