@@ -1,3 +1,4 @@
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Volumes;
 
@@ -9,7 +10,8 @@ internal static class VolumeFollower
     /// <summary>The exit code after Ctrl-C.</summary>
     internal const int Interrupted = 130;
 
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
+    /// <summary>The first read has no delay, because the work of a stack's other volumes has often ended during an earlier wait.</summary>
+    private static readonly Backoff Polls = new() { First = TimeSpan.FromMilliseconds(25), Max = TimeSpan.FromMilliseconds(250) };
 
     /// <summary>A shorter wait needs no explanation, and the problems may be the very ones that the work ends.</summary>
     private static readonly TimeSpan WarningDelay = TimeSpan.FromSeconds(10);
@@ -46,7 +48,7 @@ internal static class VolumeFollower
         Invocation call, VolumeOverview seen, Func<OwnedVolume, bool> hasEnded, string work, CancellationToken stop)
     {
         var (time, warned) = (call.Shell.Time, new HashSet<string>(StringComparer.Ordinal));
-        var (began, shownAt) = (time.GetTimestamp(), (long?)null);
+        var (began, shownAt, polls) = (time.GetTimestamp(), (long?)null, 0);
         try
         {
             do
@@ -62,7 +64,7 @@ internal static class VolumeFollower
                     shownAt = time.GetTimestamp();
                 }
 
-                await Task.Delay(PollInterval, time, stop);
+                await Task.Delay(Polls.Delay(polls++, jitter: 0), time, stop);
                 seen = await ReadAgainAsync(call, seen, stop);
             }
             while (!hasEnded(seen.Volume));

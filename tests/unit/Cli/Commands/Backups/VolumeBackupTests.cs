@@ -1,4 +1,5 @@
 using System.Text;
+using Microsoft.Extensions.Time.Testing;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Volumes;
@@ -38,6 +39,14 @@ public sealed class VolumeBackupTests
         Assert.Equal("Saved snapshot s1 of volume db in /backups.\nSaved snapshot s1 of volume uploads in /backups.\n", ran.Out);
         Assert.Contains("volume index is being restored", ran.Error, StringComparison.Ordinal);
         Assert.DoesNotContain(engine.Calls, call => call.Call == "POST /orch/volumes/uploads/backup");
+    }
+
+    [Fact]
+    public async Task Backups_that_have_ended_cost_no_wait()
+    {
+        await using var engine = await StartAsync([.. Enumerable.Range(1, 30).Select(n => Saved($"v{n}"))]);
+        var ran = await engine.RunAsync(new FakeTimeProvider(), "volume", "backup", "shop").WaitAsync(TestTimeout.Default);
+        Assert.Equal((0, 30), (ran.Code, ran.Out.Count(character => character == '\n')));
     }
 
     [Fact]
