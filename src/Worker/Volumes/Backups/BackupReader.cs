@@ -10,6 +10,8 @@ namespace Orchestrator.Worker.Volumes.Backups;
 /// <param name="name">The volume's name, which is the snapshots' host.</param>
 public sealed class BackupReader(ResticClient restic, string name)
 {
+    private const long SmallRestoreBytes = 1L << 30, AmpleInodes = 1_000_000;
+
     private static readonly TimeSpan SpaceInterval = TimeSpan.FromMilliseconds(200);
 
     private long totalBytes;
@@ -25,9 +27,22 @@ public sealed class BackupReader(ResticClient restic, string name)
         : $"there is no repository at {repository}: the first backup creates it";
 
     /// <summary>The oldest first; null if the repository does not exist. It takes no lock, so keys that only read are enough.</summary>
-    public Task<IReadOnlyList<BackupSnapshot>?> ListAsync(CancellationToken stop) => ListAsync([$"--host={name}"], stop);
+    public Task<IReadOnlyList<BackupSnapshot>?> ListAsync(CancellationToken stop) =>
+        restic.Host.Listings.ListAsync(restic.LoginDigest, name, ListAsync, stop);
 
-    /// <summary>The same for the volume that has a snapshot whose id begins so, whatever its name. The swarm is no volume.</summary>
+    /// <summary>The same for a client, whose choice from the list <see cref="ListForAsync"/> then knows.</summary>
+    public async Task<IReadOnlyList<BackupSnapshot>?> ShowAsync(CancellationToken stop)
+    {
+        var all = await ListAsync(stop);
+        restic.Host.Shown.Keep(restic.LoginDigest, name, all ?? []);
+        return all;
+    }
+
+    /// <summary>The snapshots among which <see cref="SnapshotChoice.Make"/> has to look for the wanted one.</summary>
+    public async Task<IReadOnlyList<BackupSnapshot>?> ListForAsync(string? wanted, CancellationToken stop) =>
+        restic.Host.Shown.Take(restic.LoginDigest, name, wanted) is { } shown ? [shown] : await ListAsync(stop);
+
+    /// <summary>Lists the volume that has a snapshot whose id begins so, whatever its name. The swarm is no volume.</summary>
     public async Task<IReadOnlyList<BackupSnapshot>?> ListByIdAsync(string id, CancellationToken stop)
     {
         var all = await ListAsync([], stop);
@@ -41,7 +56,7 @@ public sealed class BackupReader(ResticClient restic, string name)
     /// <summary>Finds the snapshot for a restore, as <see cref="SnapshotChoice.Make"/> does.</summary>
     public async Task<(BackupSnapshot Snapshot, string? Notice)> ChooseAsync(string? wanted, BackupLineage? own, CancellationToken stop)
     {
-        var all = await ListAsync(stop) ?? throw new ResticException(DescribeMissing(restic.Location));
+        var all = await ListForAsync(wanted, stop) ?? throw new ResticException(DescribeMissing(restic.Location));
         var choice = SnapshotChoice.Make(all, wanted, own);
         return (
             choice.Snapshot
@@ -87,11 +102,20 @@ public sealed class BackupReader(ResticClient restic, string name)
     /// <summary>Reads all data of the repository, also that of other names, and compares it with its hashes.</summary>
     internal Task CheckAsync(CancellationToken stop) => restic.RunReadingAsync(new(["check", "--read-data"], "/"), null, stop);
 
+    /// <summary>
+    /// A snapshot's tags have its size, but not the number of its files. Counting them takes as long as a small restore, which a disk with
+    /// many free inodes can do without: the restore still ends at the disk's floor.
+    /// </summary>
+    internal static bool NeedsCount(BackupSnapshot snapshot, long availableInodes) =>
+        snapshot.SizeBytes is 0 or > SmallRestoreBytes || availableInodes < AmpleInodes;
+
+    private async Task<(long Bytes, long Files)> CountAsync(BackupSnapshot snapshot, CancellationToken stop) =>
+        ResticOutput.ReadSize(restic.Check(await restic.QueryAsync(new(["stats", "--json", snapshot.Id], "/"), stop)).Output);
+
     private async Task DownloadAsync(BackupSnapshot snapshot, string folder, CancellationToken stop)
     {
         var space = new SpaceGuard(folder) { Spare = Spare };
-        var stats = restic.Check(await restic.QueryAsync(new(["stats", "--json", snapshot.Id], "/"), stop));
-        var (bytes, files) = ResticOutput.ReadSize(stats.Output);
+        var (bytes, files) = NeedsCount(snapshot, space.AvailableInodes) ? await CountAsync(snapshot, stop) : (snapshot.SizeBytes, 1);
         var help = await restic.RunAsync(new(["restore", "--help"]), stop);
         var keepsHoles = help.Output.Contains("--sparse", StringComparison.Ordinal); // since 0.15
 
@@ -125,8 +149,10 @@ public sealed class BackupReader(ResticClient restic, string name)
             FileTree.Delete(top, entry);
     }
 
-    private async Task<IReadOnlyList<BackupSnapshot>?> ListAsync(string[] filter, CancellationToken stop)
+    /// <param name="volumes">Empty: all.</param>
+    private async Task<IReadOnlyList<BackupSnapshot>?> ListAsync(IReadOnlyList<string> volumes, CancellationToken stop)
     {
+        var filter = volumes.Select(volume => $"--host={volume}");
         if (BackupRepository.IsFolder(restic.Location) && !Path.Exists(restic.Location))
             return null;
         var exit = await restic.QueryAsync(new(["snapshots", "--json", $"--tag={ResticOutput.OwnTag}", .. filter]), stop);

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Orchestrator.Linux;
 using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Worker.Volumes.Backups;
@@ -44,6 +45,9 @@ public sealed class ResticClient(ResticHost host, BackupAccess access, string? c
     public string Location => access.Repository;
 
     internal ResticHost Host => host;
+
+    /// <summary>Equal for clients with the same repository, password and keys, which may therefore share what they have read.</summary>
+    internal string LoginDigest => field ??= ModelJson.Digest(access);
 
     /// <summary>Null between two runs.</summary>
     internal ResticUsage? Usage => runningPid is > 0 and var pid ? ResticProcess.ReadUsage(pid) : null;

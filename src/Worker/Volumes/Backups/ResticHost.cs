@@ -20,6 +20,10 @@ public sealed class ResticHost(string dataRoot, TimeProvider time)
     /// <summary>Each test restore takes the space of its volume, so only one runs at a time.</summary>
     internal AsyncLock Verifying { get; } = new();
 
+    internal SharedListings Listings { get; } = new(time);
+
+    internal ShownSnapshots Shown { get; } = new(time);
+
     /// <summary>The folders in which programs are looked up.</summary>
     internal string Programs { get; init; } = $"{Environment.GetEnvironmentVariable("PATH")}:{SearchPath.Default}";
 
