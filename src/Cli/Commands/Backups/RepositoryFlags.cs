@@ -33,7 +33,8 @@ internal sealed class RepositoryFlags(string nodeHelp)
     /// <param name="id">The same for the volume that has this snapshot.</param>
     internal Task<BackupSnapshotList> ListAsync(
         Invocation call, string volume, CancellationToken stop, string? of = null, string? id = null) =>
-        call.Client.GetAsync<BackupSnapshotList>(PathOf(call, $"{VolumeQueries.PathOf(volume)}/snapshots", ("of", of), ("id", id)), stop);
+        call.Client.GetConcurrentlyAsync<BackupSnapshotList>(
+            PathOf(call, $"{VolumeQueries.PathOf(volume)}/snapshots", ("of", of), ("id", id)), stop);
 
     /// <summary>Null if there is no repository to ask. One that fails is an error.</summary>
     internal async Task<BackupSnapshotList?> TryListAsync(

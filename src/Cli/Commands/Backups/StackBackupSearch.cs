@@ -12,6 +12,9 @@ internal sealed record GroupRestore(string Volume, BackupSnapshot Snapshot, Volu
 /// <summary>Reads the repositories of a stack's volumes, and chooses one backup. It changes nothing.</summary>
 internal sealed class StackBackupSearch(Invocation call, RepositoryFlags repository, string stack)
 {
+    /// <summary>A node reads a repository once for all requests that arrive together.</summary>
+    private const int MaxConcurrentLists = 32;
+
     private readonly List<(VolumeOverview Overview, BackupSnapshotList List)> listed = [];
 
     /// <summary>The volumes that should have snapshots and have none, each with the reason.</summary>
@@ -24,8 +27,13 @@ internal sealed class StackBackupSearch(Invocation call, RepositoryFlags reposit
     /// <exception cref="CommandException">No backup can be restored as a whole.</exception>
     internal async Task<StackBackup> ChooseAsync(IEnumerable<VolumeOverview> volumes, string? wanted, CancellationToken stop)
     {
-        foreach (var volume in volumes)
-            await ListAsync(volume, stop);
+        foreach (var together in volumes.Chunk(MaxConcurrentLists))
+        {
+            var lists = await Task.WhenAll(together.Select(volume => ListAsync(volume, stop)));
+            for (var at = 0; at < together.Length; at++)
+                Record(together[at], lists[at]);
+        }
+
         if (listed.Count == 0)
             throw Refuse(failures.FirstOrDefault() ?? "none of its volumes has a snapshot");
         var notices = new List<string?>();
@@ -82,23 +90,28 @@ internal sealed class StackBackupSearch(Invocation call, RepositoryFlags reposit
         ? $"    orch volume cat {ShellQuoting.Quote(part.Key)} {part.Value.ShortId} | orch exec -i TASK COMMAND"
         : $"    orch volume restore --only {ShellQuoting.Quote(part.Key)} {part.Value.ShortId}";
 
-    private async Task ListAsync(VolumeOverview volume, CancellationToken stop)
+    private static bool HadSnapshot(VolumeOverview volume) =>
+        volume.Volume.Status.Backup is { Snapshot: not null } or { MissingSnapshot: not null };
+
+    private async Task<BackupSnapshotList?> ListAsync(VolumeOverview volume, CancellationToken stop)
     {
-        var (name, status) = (volume.Volume.Name, volume.Volume.Status.Backup);
-        var hadSnapshot = (status?.Snapshot ?? status?.MissingSnapshot) is not null;
-        BackupSnapshotList? list;
+        var name = volume.Volume.Name;
         try
         {
-            list = hadSnapshot ? await repository.ListAsync(call, name, stop) : await repository.TryListAsync(call, name, stop);
+            return HadSnapshot(volume) ? await repository.ListAsync(call, name, stop) : await repository.TryListAsync(call, name, stop);
         }
         catch (EngineException unreadable)
         {
             throw Refuse($"the backups of {name} cannot be read: {unreadable.Message}");
         }
+    }
 
+    private void Record(VolumeOverview volume, BackupSnapshotList? list)
+    {
+        var (name, status) = (volume.Volume.Name, volume.Volume.Status.Backup);
         if (list is not null && list.Snapshots.Any(one => !one.IsIncomplete))
             listed.Add((volume, list));
-        else if (hadSnapshot || status?.Error is not null || list?.Snapshots.Count > 0)
+        else if (HadSnapshot(volume) || status?.Error is not null || list?.Snapshots.Count > 0)
             failures.Add($"{name} has no complete snapshot{(status?.Error is { } error ? $" ({error})" : "")}");
     }
 

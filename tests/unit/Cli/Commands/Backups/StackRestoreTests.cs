@@ -1,4 +1,5 @@
 using System.Text;
+using Microsoft.AspNetCore.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Volumes;
@@ -31,6 +32,23 @@ public sealed class StackRestoreTests
                 orch volume restore --only uploads b1
 
             """, error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_snapshots_of_all_volumes_are_requested_together()
+    {
+        await using var engine = await StartAsync(Saved);
+        var second = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        engine.On("GET /orch/volumes/db/snapshots", async (http, _) =>
+        {
+            await second.Task.WaitAsync(TestTimeout.Default);
+            await http.Response.WriteAsync(List("db", First, Second));
+        }).On("GET /orch/volumes/uploads/snapshots", (http, _) =>
+        {
+            second.SetResult();
+            return http.Response.WriteAsync(List("uploads", First with { Id = "b1" }));
+        });
+        Assert.Contains("has no snapshot of uploads", await RefusedAsync(engine, "a2"), StringComparison.Ordinal);
     }
 
     [Fact]
