@@ -17,8 +17,14 @@ internal sealed class LogResponse(ApiRequest request, RunningManager manager, Lo
 {
     private const string LabelPrefix = "com.docker.swarm.";
 
+    /// <summary>A followed service in a crash loop has ever new tasks.</summary>
+    private const int MaxContexts = 1024;
+
     private readonly bool hasDetails = request.Flag("details"), hasNames = request.Flag("names"), hasNoticeFrames = request.Flag("notices");
     private readonly ConcurrentQueue<string> missing = new();
+
+    /// <summary>The details of lines without attributes, which are the same for all lines of a task.</summary>
+    private readonly Dictionary<TaskId, string> contexts = [];
 
     private bool IsFramed => hasNoticeFrames || logs.Spec.ContainerSpec is not { Tty: true };
 
@@ -65,9 +71,19 @@ internal sealed class LogResponse(ApiRequest request, RunningManager manager, Lo
     {
         if (hasDetails)
             sent.Remember(line.Task);
+        frames.Write(line.Record, hasDetails ? Describe(line) : "", line.Task.Id.Value);
+    }
+
+    private string Describe(TaskLine line)
+    {
         // The attributes may hold values of the environment.
-        var details = hasDetails ? Context(line.Task, request.IsRedacted ? null : line.Record.Attributes) : "";
-        frames.Write(line.Record, details, line.Task.Id.Value);
+        if (!request.IsRedacted && line.Record.Attributes is { } attributes)
+            return Context(line.Task, attributes);
+        if (contexts.TryGetValue(line.Task.Id, out var known))
+            return known;
+        if (contexts.Count == MaxContexts)
+            contexts.Clear();
+        return contexts[line.Task.Id] = Context(line.Task, attributes: null);
     }
 
     /// <summary>The docker client uses the three ids to find the task that wrote a line.</summary>

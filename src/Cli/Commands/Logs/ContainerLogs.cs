@@ -35,10 +35,18 @@ internal static class ContainerLogs
         await using var stream = await response.Content.ReadAsStreamAsync(stop);
         if (response.Content.Headers.ContentType?.MediaType == "application/vnd.docker.raw-stream"
             && await IsTerminalAsync(call, name, stop))
+        {
             await stream.CopyToAsync(shell.RawOut, stop);
-        else
-            await LogDemultiplexer.CopyAsync(
-                stream, async (kind, text) => await (kind == 2 ? shell.RawError : shell.RawOut).WriteAsync(text, stop), stop);
+            return;
+        }
+
+        using var output = new LogOutput(shell.RawOut, shell.RawError);
+        await using var frames = new ReadAheadStream(stream, output.Flush);
+        await LogDemultiplexer.CopyAsync(frames, (kind, text) =>
+        {
+            output.Write(kind, text.Span);
+            return Task.CompletedTask;
+        }, stop);
     }
 
     /// <summary>Docker may give a stream with frames this media type too. The stream of a container with a terminal has none.</summary>

@@ -79,18 +79,21 @@ internal static class ServiceLogs
     {
         using var response = await call.Client.OpenAsync(HttpMethod.Get, route, null, stop);
         await using var stream = await response.Content.ReadAsStreamAsync(stop);
-        await LogDemultiplexer.CopyAsync(stream, async (kind, text) =>
+        using var output = new LogOutput(call.Shell.RawOut, call.Shell.RawError);
+        await using var frames = new ReadAheadStream(stream, output.Flush);
+        await LogDemultiplexer.CopyAsync(frames, async (kind, text) =>
         {
             if (search?.Take(kind, text) == false)
                 return;
             if (kind == LogFrames.NoticeKind)
             {
+                output.Flush();
                 await LogLines.WriteNoticeAsync(call, text);
                 return;
             }
 
-            var to = kind == 2 ? call.Shell.RawError : call.Shell.RawOut;
-            await to.WriteAsync(names is null ? text : LogLines.WithLineEnd(await names.PrefixAsync(text, timestamps, stop)), stop);
+            var line = names is null ? text : LogLines.WithLineEnd(await names.PrefixAsync(text, timestamps, stop));
+            output.Write(kind, line.Span);
         }, stop);
     }
 

@@ -139,25 +139,30 @@ internal sealed class StackLogs(Invocation call, ServiceLogFlags flags)
             new ComparisonBy<(string Time, int Source)>((a, b) => string.CompareOrdinal(a.Time, b.Time) is not 0 and var order
                 ? order
                 : a.Source.CompareTo(b.Source)));
+        using var output = new LogOutput(call.Shell.RawOut, call.Shell.RawError);
         for (var source = 0; source < sources.Count; source++)
             await TakeAsync(source);
         while (next.TryDequeue(out var line, out var at))
         {
-            await PrintAsync(line, stop);
+            await PrintAsync(line, output, stop);
             await TakeAsync(at.Source);
         }
 
         async Task TakeAsync(int source)
         {
-            if (await sources[source].WaitToReadAsync(stop) && sources[source].TryRead(out var line))
+            var arrives = sources[source].WaitToReadAsync(stop);
+            if (!arrives.IsCompleted)
+                output.Flush();
+            if (await arrives && sources[source].TryRead(out var line))
                 next.Enqueue(line, (Encoding.ASCII.GetString(line.Text, 0, line.TimeLength), source));
         }
     }
 
-    private async Task PrintAsync(Line line, CancellationToken stop)
+    private async Task PrintAsync(Line line, LogOutput output, CancellationToken stop)
     {
         if (line.Failure is { } failure)
         {
+            output.Flush();
             exitCode = 1;
             await call.WarnAsync([failure]);
             return;
@@ -165,6 +170,7 @@ internal sealed class StackLogs(Invocation call, ServiceLogFlags flags)
 
         if (line.Kind == LogFrames.NoticeKind)
         {
+            output.Flush();
             await LogLines.WriteNoticeAsync(call, line.Text);
             return;
         }
@@ -172,7 +178,7 @@ internal sealed class StackLogs(Invocation call, ServiceLogFlags flags)
         var withTime = flags.Common.Timestamps(call);
         ReadOnlyMemory<byte> text = line.Text.AsMemory(withTime ? 0 : line.TimeLength);
         text = flags.IsRaw(call) ? text : await names.PrefixAsync(text, withTime, stop);
-        await (line.Kind == 2 ? call.Shell.RawError : call.Shell.RawOut).WriteAsync(LogLines.WithLineEnd(text), stop);
+        output.Write(line.Kind, LogLines.WithLineEnd(text).Span);
     }
 
     /// <param name="Text">Begins with a timestamp of fixed width in UTC, which therefore sorts as text.</param>
