@@ -10,8 +10,11 @@ namespace Orchestrator.Cli.Commands.Stacks;
 /// <summary>The things that outlast a stack: its volumes with their copies on all nodes, and its stored variables.</summary>
 internal sealed class StackData(Invocation call, string stack)
 {
+    /// <summary>Each request to a node costs a round trip and a handshake.</summary>
+    private const int MaxConcurrentDeletes = 16;
+
     /// <summary>Nodes remove a task's container, and retire the copies of a volume, a moment after the cluster has told them.</summary>
-    private static readonly TimeSpan SettleTimeout = TimeSpan.FromSeconds(60), PollInterval = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan SettleTimeout = TimeSpan.FromSeconds(60);
 
     private HashSet<string> names = [], unlisted = [];
     private List<VolumeOnNode> stored = [];
@@ -62,11 +65,15 @@ internal sealed class StackData(Invocation call, string stack)
     internal async Task DeleteAsync(CancellationToken stop)
     {
         await StackRemoveCommand.WaitUntilGoneAsync(call, stack, stop);
-        for (var began = call.Shell.Time.GetTimestamp(); await TryDeleteAsync(stop) is { } blocker;)
+        var (began, polls) = (call.Shell.Time.GetTimestamp(), StackRemoveCommand.Polls);
+
+        // A node renames a copy right after the deletion of its volume, and a list at that moment could miss both names.
+        var hasCopies = stored.Exists(volume => volume.Name != volume.Original);
+        for (var poll = 0; await TryDeleteAsync(stop) is { } blocker; poll++)
         {
             if (call.Shell.Time.GetElapsedTime(began) >= SettleTimeout)
                 throw new CommandException($"{blocker}. Then run this again: orch stack rm --volumes {ShellQuoting.Quote(stack)}");
-            await Task.Delay(PollInterval, call.Shell.Time, stop);
+            await Task.Delay(hasCopies ? polls.Max : polls.Delay(poll, jitter: 0), call.Shell.Time, stop);
         }
 
         if (variables.Count > 0)
@@ -82,17 +89,15 @@ internal sealed class StackData(Invocation call, string stack)
     {
         var left = StackDataPlan.ListStored(stack, names, await ListNodesAsync(stop));
         string? blocker = null;
-        foreach (var volume in left)
-        {
-            var path = $"/orch/nodes/{EngineClient.Name(volume.Node.Value)}/volumes/{EngineClient.Name(volume.Name)}";
-            blocker = await TryDeleteAsync(path, volume.Original, $"{volume.Name} on {volume.Hostname}", stop) ?? blocker;
-        }
+        var originalsThenCopies = left.GroupBy(volume => volume.Name == volume.Original);
+        foreach (var together in originalsThenCopies.SelectMany(kind => kind.Chunk(MaxConcurrentDeletes)))
+            blocker = await TryDeleteAsync([.. together.Select(Deletion.From)], stop) ?? blocker;
 
         // A record whose data is on no node ends by its name. Until then its standby copies are in use.
         var recorded = (await call.Client.OwnedVolumesAsync(stop)).Select(overview => overview.Volume.Name).Where(names.Contains).ToList();
         foreach (var name in clusterVolumes.Concat(recorded.Except(left.Select(volume => volume.Name))).ToList())
         {
-            var refusal = await TryDeleteAsync($"/volumes/{EngineClient.Name(name)}", name, name, stop);
+            var refusal = await TryDeleteAsync([new($"/volumes/{EngineClient.Name(name)}", name, name)], stop);
             clusterVolumes.RemoveAll(other => other == name && refusal is null);
             blocker = refusal ?? blocker;
         }
@@ -100,19 +105,34 @@ internal sealed class StackData(Invocation call, string stack)
         return blocker ?? (left.Count + recorded.Count > 0 ? "the nodes still list volumes of the stack: wait for them" : null);
     }
 
-    private async Task<string?> TryDeleteAsync(string path, string volume, string subject, CancellationToken stop)
+    /// <summary>Sends the requests at once. Every volume that is deleted is printed, also if another request fails.</summary>
+    /// <returns>The last refusal; null if there is none.</returns>
+    private async Task<string?> TryDeleteAsync(List<Deletion> deletions, CancellationToken stop)
+    {
+        var requests = deletions.ConvertAll(deletion => SendAsync(deletion.Path, stop));
+        await ((Task)Task.WhenAll(requests)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        foreach (var (deletion, request) in deletions.Zip(requests))
+        {
+            var isDeleted = request.IsCompletedSuccessfully && await request is null;
+            if (isDeleted && !unlisted.Contains(deletion.Volume))
+                await call.Shell.Out.WriteLineAsync($"Removing volume {deletion.Subject}");
+        }
+
+        await call.Shell.Out.FlushAsync(stop);
+        return (await Task.WhenAll(requests)).LastOrDefault(refusal => refusal?.Status == 409)?.Message;
+    }
+
+    /// <returns>The refusal for a volume that is gone or in use.</returns>
+    private async Task<EngineException?> SendAsync(string path, CancellationToken stop)
     {
         try
         {
-            await call.Client.SendAsync(HttpMethod.Delete, path, stop);
-            if (!unlisted.Contains(volume))
-                await call.Shell.Out.WriteLineAsync($"Removing volume {subject}");
-            await call.Shell.Out.FlushAsync(stop);
+            using var response = await call.Client.OpenAsync(HttpMethod.Delete, path, body: null, stop);
             return null;
         }
-        catch (EngineException e) when (e.Status is 404 or 409)
+        catch (EngineException refusal) when (refusal.Status is 404 or 409)
         {
-            return e.Status == 404 ? null : e.Message;
+            return refusal;
         }
     }
 
@@ -125,5 +145,13 @@ internal sealed class StackData(Invocation call, string stack)
             ? throw new CommandException($"node {silent.Hostname} may have data of the stack, but cannot list it: {silent.Problem}. "
                 + $"Bring it back online, or run \"orch node rm --force {ShellQuoting.Quote(silent.Hostname)}\" if it is permanently gone")
             : nodes;
+    }
+
+    /// <param name="Volume">The name of the original, also for a copy.</param>
+    private sealed record Deletion(string Path, string Volume, string Subject)
+    {
+        internal static Deletion From(VolumeOnNode volume) => new(
+            $"/orch/nodes/{EngineClient.Name(volume.Node.Value)}/volumes/{EngineClient.Name(volume.Name)}", volume.Original,
+            $"{volume.Name} on {volume.Hostname}");
     }
 }

@@ -3,6 +3,7 @@ using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Changes;
 using Orchestrator.Cli.Commands.Systems;
 using Orchestrator.Cli.Previews;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 
@@ -11,7 +12,11 @@ namespace Orchestrator.Cli.Commands.Stacks;
 /// <summary><c>orch stack rm</c></summary>
 internal static class StackRemoveCommand
 {
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
+    /// <summary>The waits between two looks at a removal, which usually ends within a second.</summary>
+    internal static readonly Backoff Polls = new()
+    {
+        First = TimeSpan.FromMilliseconds(25), Factor = 1.3, Max = TimeSpan.FromMilliseconds(500),
+    };
 
     internal static Command Create(Shell shell)
     {
@@ -118,8 +123,8 @@ internal static class StackRemoveCommand
         }
 
         PreviewRemoval? removal;
-        while ((removal = (await FindPreviewAsync(call, name, stop))?.Removal) is { Error: null })
-            await Task.Delay(PollInterval, call.Shell.Time, stop);
+        for (var poll = 1; (removal = (await FindPreviewAsync(call, name, stop))?.Removal) is { Error: null }; poll++)
+            await Task.Delay(Polls.Delay(poll, jitter: 0), call.Shell.Time, stop);
         if (removal is null)
             await call.Shell.Out.WriteLineAsync($"Removed preview {name} with its data");
         else if (removal.AwaitsNodes)
