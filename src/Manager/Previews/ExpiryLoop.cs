@@ -13,6 +13,9 @@ internal sealed class ExpiryLoop(LeaderContext leader, INodeVolumes? volumes)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500), StuckInterval = TimeSpan.FromSeconds(10);
 
+    /// <summary>A removal has five steps or more, and a user may wait for it. One that takes longer waits for tasks or nodes.</summary>
+    private static readonly TimeSpan EarlyInterval = TimeSpan.FromMilliseconds(50), EarlyPeriod = TimeSpan.FromSeconds(3);
+
     internal Task RunAsync(CancellationToken stop)
     {
         var began = leader.Time.GetTimestamp();
@@ -37,12 +40,19 @@ internal sealed class ExpiryLoop(LeaderContext leader, INodeVolumes? volumes)
                 await DeleteDataAsync(state, lifetime, plan.ListDue(run.Nodes), run, stop);
                 if (plan.Plan(run.Nodes, uptime - run.StartedAt) is { } step)
                     commands.Add(step);
-                run.DueAt = leader.Time.GetElapsedTime(began) + (lifetime.Removal!.Status.Error is null ? Interval : StuckInterval);
+                run.DueAt = leader.Time.GetElapsedTime(began) + ChooseInterval(lifetime.Removal!.Status.Error, uptime - run.StartedAt);
             }
 
             DateTimeOffset? nextStep = runs.Count == 0 ? null : now + (runs.Values.Min(run => run.DueAt) - uptime);
             return new(commands, Decision.Earlier(decision.WakeAt, nextStep));
         }, stop);
+    }
+
+    private static TimeSpan ChooseInterval(string? error, TimeSpan elapsed)
+    {
+        if (error is not null)
+            return StuckInterval;
+        return elapsed < EarlyPeriod ? EarlyInterval : Interval;
     }
 
     private async Task DeleteDataAsync(ClusterState state, StackLifetime lifetime, List<Node> nodes, RemovalRun run, CancellationToken stop)

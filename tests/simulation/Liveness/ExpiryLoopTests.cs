@@ -39,6 +39,18 @@ public sealed class ExpiryLoopTests
     }
 
     [Fact]
+    public void A_removal_does_not_pause_between_its_steps()
+    {
+        var (lab, disks) = Start(1);
+        Deploy(lab, disks, "pr", Minute);
+        lab.Until(state => state.Lifetimes["pr"].Removal is not null, Lifetime, "it expires");
+
+        // Each of the three lists of the nodes follows a pause, which is half a second in a removal that has lasted for long.
+        lab.Until(state => state.Lifetimes.Count == 0, TimeSpan.FromSeconds(1), "the preview is gone");
+        Assert.Empty(disks.Names);
+    }
+
+    [Fact]
     public void A_node_that_is_down_loses_its_data_when_it_returns_and_the_name_is_not_free_before()
     {
         var (lab, disks) = Start(1);
