@@ -50,7 +50,8 @@ public sealed class HijackedHttp2Server
     /// <summary>The reader is one of its own, because the server completes it, and the outer server still reads what is left.</summary>
     private sealed class Pipes(HijackedConnection taken) : IDuplexPipe
     {
-        public PipeReader Input { get; } = PipeReader.Create(taken.Input.AsStream(leaveOpen: true), new(leaveOpen: true));
+        public PipeReader Input { get; } =
+            PipeReader.Create(taken.Input.AsStream(leaveOpen: true), new(LargeBlockPool.Instance, leaveOpen: true));
 
         public PipeWriter Output { get; } = taken.Output;
     }

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Threading.Channels;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Logging;
@@ -34,7 +35,11 @@ internal sealed class MemoryListener : IConnectionListenerFactory, IConnectionLi
     }
 
     /// <summary>The server disposes the connection when it has finished with it.</summary>
-    internal ValueTask AddAsync(ConnectionContext connection) => waiting.Writer.WriteAsync(connection);
+    internal ValueTask AddAsync(ConnectionContext connection)
+    {
+        connection.Features.Set<IMemoryPoolFeature>(LargeBlockPool.Instance);
+        return waiting.Writer.WriteAsync(connection);
+    }
 
     public ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken = default) => new(this);
 

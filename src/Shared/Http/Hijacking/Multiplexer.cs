@@ -49,8 +49,13 @@ public static class Multiplexer
     /// <summary>Behaves like a socket: the end of the request's body ends the input, and the output goes on.</summary>
     private sealed class StreamConnection : DefaultConnectionContext
     {
-        private readonly Pipe input = new(new(useSynchronizationContext: false));
-        private readonly Pipe output = new(new(useSynchronizationContext: false));
+        /// <summary>A writer that paused after each block would change threads with the reader as often.</summary>
+        private static readonly PipeOptions Buffers = new(
+            LargeBlockPool.Instance, pauseWriterThreshold: 4 * LargeBlockPool.BlockBytes,
+            resumeWriterThreshold: 2 * LargeBlockPool.BlockBytes, useSynchronizationContext: false);
+
+        private readonly Pipe input = new(Buffers);
+        private readonly Pipe output = new(Buffers);
         private readonly CancellationTokenSource closed = new(); // not disposed: it has no timer, and outlives the server's use
 
         internal async Task RunAsync(HttpContext http, MemoryListener api)
