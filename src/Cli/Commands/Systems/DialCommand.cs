@@ -17,26 +17,30 @@ internal static class DialCommand
             shell, [], async (call, stop) =>
         {
             using var connection = call.Client.Connect(stop);
-            var output = ReceiveAsync(connection, shell.RawOut, stop);
-            var input = SendAsync(shell, connection, stop);
+            var output = RunOnOwnThread(() => Receive(connection, shell.RawOut), stop);
+            var input = RunOnOwnThread(() => Send(shell, connection), stop);
             if (await Task.WhenAny(output, input) == input)
                 await input;
             await output; // a read of stdin that is still pending ends with this process
             return 0;
         });
 
-    private static async Task SendAsync(Shell shell, DaemonConnection connection, CancellationToken stop)
+    /// <summary>Blocking calls wake one thread for each piece of an upload. Asynchronous calls would wake two or three.</summary>
+    private static Task RunOnOwnThread(Action copy, CancellationToken stop) =>
+        Task.Factory.StartNew(copy, stop, TaskCreationOptions.LongRunning, TaskScheduler.Default).WaitAsync(stop);
+
+    private static void Send(Shell shell, DaemonConnection connection)
     {
-        await using var input = shell.OpenInput();
-        await input.CopyToAsync(connection.Stream, stop);
+        using var input = shell.OpenInput();
+        input.CopyTo(connection.Stream);
         connection.CloseInput();
     }
 
-    private static async Task ReceiveAsync(DaemonConnection connection, Stream output, CancellationToken stop)
+    private static void Receive(DaemonConnection connection, Stream output)
     {
         try
         {
-            await connection.Stream.CopyToAsync(output, stop);
+            connection.Stream.CopyTo(output);
         }
         catch (IOException e) when (connection.IsEnd(e))
         {
