@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Net;
 using Orchestrator.Shared.Streams;
 
@@ -68,9 +69,9 @@ internal sealed class MultiplexedConnection : DaemonConnection
 
         public override int Read(Span<byte> buffer)
         {
-            var part = new byte[buffer.Length];
-            var count = ReadAsync(part).AsTask().GetAwaiter().GetResult();
-            part.AsSpan(0, count).CopyTo(buffer);
+            using var part = MemoryPool<byte>.Shared.Rent(buffer.Length);
+            var count = ReadAsync(part.Memory[..buffer.Length]).AsTask().GetAwaiter().GetResult();
+            part.Memory.Span[..count].CopyTo(buffer);
             return count;
         }
 
@@ -86,7 +87,12 @@ internal sealed class MultiplexedConnection : DaemonConnection
             }
         }
 
-        public override void Write(ReadOnlySpan<byte> buffer) => WriteAsync(buffer.ToArray()).AsTask().GetAwaiter().GetResult();
+        public override void Write(ReadOnlySpan<byte> buffer)
+        {
+            using var part = MemoryPool<byte>.Shared.Rent(buffer.Length);
+            buffer.CopyTo(part.Memory.Span);
+            WriteAsync(part.Memory[..buffer.Length]).AsTask().GetAwaiter().GetResult();
+        }
 
         public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
         {
