@@ -57,6 +57,9 @@ internal interface ILocalFiles
     /// </summary>
     (uint Uid, uint Gid) FindOwner(string path);
 
+    /// <summary><see cref="FindOwner"/> for each path, in their order.</summary>
+    IEnumerable<(uint Uid, uint Gid)> FindOwners(IReadOnlyList<string> paths) => paths.Select(FindOwner);
+
     Stream OpenRead(string path);
 
     /// <summary>Writes a file, or a directory with its content, as a tar archive with the files' owners.</summary>

@@ -7,6 +7,9 @@ namespace Orchestrator.Cli.Local;
 /// <summary>The files of the client's machine, as .NET shows them on every system.</summary>
 internal sealed class PortableFiles : ILocalFiles
 {
+    /// <summary>The start of stat takes about as long as <see cref="FindOwner"/> for this many files.</summary>
+    private const int MinStatPaths = 50;
+
     private static readonly EnumerationOptions Everything = new() { AttributesToSkip = FileAttributes.None, IgnoreInaccessible = false };
 
     internal static PortableFiles Instance { get; } = new();
@@ -85,6 +88,9 @@ internal sealed class PortableFiles : ILocalFiles
         archive.Position = 0;
         return new TarScanner(archive).Next() is { } entry ? (entry.Uid, entry.Gid) : default;
     }
+
+    public IEnumerable<(uint Uid, uint Gid)> FindOwners(IReadOnlyList<string> paths) =>
+        OperatingSystem.IsLinux() && paths.Count >= MinStatPaths ? StatProgram.ListOwners(paths, FindOwner) : paths.Select(FindOwner);
 
     public Stream OpenRead(string path) => new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete, 0);
 

@@ -12,6 +12,9 @@ namespace Orchestrator.Cli.Commands.ProjectFiles;
 /// <summary>The body of an upload: the changed files of a path with their directories. It is written while it is sent.</summary>
 internal sealed class FolderArchive : HttpContent
 {
+    /// <summary>Over ssh, each write waits for other threads several times, whatever its length.</summary>
+    private const int WriteBytes = 512 << 10;
+
     private readonly ILocalFiles files;
     private readonly FileUpload upload;
     private readonly List<ScannedFile> sent;
@@ -54,14 +57,14 @@ internal sealed class FolderArchive : HttpContent
 
     private void Write(Stream to, CancellationToken stop)
     {
-        var buffered = new BufferedStream(to, CopyBuffer.Size);
+        var buffered = new BufferedStream(to, WriteBytes);
         var tar = new TarComposer(buffered);
         var header = ModelJson.Write(upload);
         tar.Write(new() { Name = FileUpload.EntryName, Kind = TarKind.Regular, Size = header.Length }, new MemoryStream(header));
-        foreach (var file in sent)
+        foreach (var (file, owner) in sent.Zip(FindOwners()))
         {
             stop.ThrowIfCancellationRequested();
-            Write(tar, file);
+            Write(tar, file, owner);
         }
 
         tar.Finish();
@@ -69,18 +72,20 @@ internal sealed class FolderArchive : HttpContent
     }
 
     /// <summary>The folder that holds a single file gets that file's owner, which makes it the sender's.</summary>
-    private void Write(TarComposer tar, ScannedFile file)
+    private IEnumerable<(uint Uid, uint Gid)> FindOwners() => sent.Find(file => file.File is not null)?.File is { } first
+        ? files.FindOwners(sent.ConvertAll(file => (file.File ?? first).Path))
+        : new (uint, uint)[sent.Count];
+
+    private void Write(TarComposer tar, ScannedFile file, (uint Uid, uint Gid) owner)
     {
         var (entry, content) = file.File?.Open(files, $"{FileUpload.Top}/")
             ?? (new TarEntry { Name = $"{FileUpload.Top}/{file.Entry.Name}", Kind = TarKind.Directory }, null);
         using (content)
         {
-            var owned = file.File ?? sent.Select(other => other.File).FirstOrDefault(other => other is not null);
-            var (uid, gid) = owned is null ? default : files.FindOwner(owned.Path);
             var mode = entry.Kind == TarKind.Directory ? file.Entry.Mode : entry.Mode;
             using var hashing =
                 hashes is not null && file.Entry.Content is null && content is not null ? new HashingStream(content) : null;
-            tar.Write(entry with { Uid = uid, Gid = gid, Mode = mode, Xattrs = TarEntry.NoXattrs }, hashing ?? content);
+            tar.Write(entry with { Uid = owner.Uid, Gid = owner.Gid, Mode = mode, Xattrs = TarEntry.NoXattrs }, hashing ?? content);
             if (hashing is not null)
                 hashes!.Add(file.File!, file.Entry with { Content = hashing.Hash.Finish() });
         }

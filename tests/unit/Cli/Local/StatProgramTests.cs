@@ -1,4 +1,5 @@
 using Orchestrator.Cli.Local;
+using Orchestrator.Linux;
 using Orchestrator.Server.Local;
 using Orchestrator.Tests.Support;
 
@@ -32,6 +33,32 @@ public sealed class StatProgramTests : IDisposable
     [Fact]
     public void More_paths_than_fit_into_one_command_line_are_all_listed() =>
         Assert.Equal(10_000, StatProgram.List(Enumerable.Repeat(Write(new string('x', 250)), 10_000)).Count());
+
+    [Fact]
+    public void Owners_come_in_the_order_of_the_paths_and_only_those_that_stat_cannot_tell_cost_a_call_of_their_own()
+    {
+        var (archived, twoLines) = (Write("archived"), Write("two\nlines"));
+        File.SetLastWriteTimeUtc(archived, DateTime.UnixEpoch);
+        File.CreateSymbolicLink(work["link"], "/");
+        string[] many = [.. Enumerable.Repeat(Write(new string('x', 250)), 1000)];
+        string[] paths = [work.Path, archived, twoLines, work["link"], "/", .. many, Write(" -größe '\"$(x)*\\ ")];
+        if (Environment.IsPrivilegedProcess)
+        {
+            using var top = FileOps.OpenDirectory(work.Path);
+            FileOps.ChangeOwner(top, "archived", 1000, 4_000_000_000);
+            FileOps.ChangeOwner(top, "link", 7, 8);
+        }
+
+        List<string> asked = [];
+        var owners = StatProgram.ListOwners(paths, path =>
+        {
+            asked.Add(path);
+            return PortableFiles.Instance.FindOwner(path);
+        });
+
+        Assert.Equal(paths.Select(new LinuxFiles().FindOwner), owners.ToList());
+        Assert.Equal([twoLines], asked);
+    }
 
     [Theory]
     [InlineData("81a4 501 16777231 18446744073709551615 5 100.000000001 200.000000000 /a\n", 200L)]
