@@ -12,7 +12,9 @@ internal static class FolderBench
 {
     private const string Host = "host1", Laptop = "switch";
 
-    private const int Edits = 9;
+    private const int Edits = 9, FirstRounds = 3;
+
+    private const string HasFirstFile = "test -e /site/0/0";
 
     private const string ReadOnly = """services: {web: {image: busybox, init: true, command: [sleep, 1d], volumes: ["./site:/site:ro"]}}""";
 
@@ -30,12 +32,12 @@ internal static class FolderBench
 
     internal static async Task MeasureAsync(int count)
     {
-        var files = new FileSet($"{count} files of 50 kB", count, 50_000);
+        var files = Describe(count);
         await using var lab = await BenchLab.UpAsync(1, managers: 1);
         var project = await CreateAsync(lab, files, ReadOnly);
         var rsync = await RsyncPeer.StartAsync(lab, Laptop, Host);
-        await CompareAsync($"first deploy of {files.Title}", "test -e /site/0/0");
-        List<(double Sent, double Copied)> edits = [];
+        await CompareAsync(lab, rsync, project, $"first deploy of {files.Title}", HasFirstFile);
+        List<(double Sent, double Copied, double Synced)> edits = [];
         foreach (var edit in Enumerable.Range(1, Edits))
         {
             await File.AppendAllTextAsync($"{project}/site/0/0", $"edit-{edit}");
@@ -43,25 +45,29 @@ internal static class FolderBench
             // The pause follows the edit, because the client does not store the hash of a file that has only just changed.
             await Task.Delay(SettleTime / 2, TimeProvider.System);
             await lab.RunAsync("exec", Host, "--", "sync", "-f", project);
-            edits.Add(await CompareAsync($"edit {edit} of one file", $"grep -q edit-{edit} /site/0/0"));
+            edits.Add(await CompareAsync(lab, rsync, project, $"edit {edit} of one file", $"grep -q edit-{edit} /site/0/0"));
         }
 
         var ours = BenchReport.Median(edits.ConvertAll(one => one.Sent));
         var theirs = BenchReport.Median(edits.ConvertAll(one => one.Copied));
         Console.WriteLine($"median of {Edits} edits: orch {ours:F2} s, rsync {theirs:F2} s (ratio {ours / theirs:F2})");
+    }
 
-        async Task<(double Sent, double Copied)> CompareAsync(string what, string test)
+    /// <summary>Only the first deploy, in a new lab for each round, because single rounds differ by a fifth.</summary>
+    internal static async Task MeasureFirstAsync(int count)
+    {
+        var files = Describe(count);
+        List<double> ratios = [];
+        for (var round = 1; round <= FirstRounds; round++)
         {
-            var (copied, synced) = await rsync.CopyAsync($"{project}/site");
-            var began = Stopwatch.GetTimestamp();
-            var printed = await DeployAsync(lab, rsync, project);
-            var sent = Stopwatch.GetElapsedTime(began).TotalSeconds;
-            await AwaitAsync(lab, $"orch exec app_web {test}");
-            Console.WriteLine(
-                $"{what}: orch has sent it after {sent:F2} s, and a task has it after {Stopwatch.GetElapsedTime(began).TotalSeconds:F1} s; "
-                + $"rsync {copied:F2} s (ratio {sent / copied:F2}), with a sync {synced:F2} s (ratio {sent / synced:F2})\n{printed}");
-            return (sent, copied);
+            await using var lab = await BenchLab.UpAsync(1, managers: 1);
+            var project = await CreateAsync(lab, files, ReadOnly);
+            var rsync = await RsyncPeer.StartAsync(lab, Laptop, Host);
+            var (sent, _, synced) = await CompareAsync(lab, rsync, project, $"first deploy of {files.Title}", HasFirstFile);
+            ratios.Add(sent / synced);
         }
+
+        Console.WriteLine($"median of {FirstRounds} first deploys: {BenchReport.Median(ratios):F2} times rsync with a sync");
     }
 
     internal static async Task MeasureDiskAsync(int mebibytes)
@@ -80,6 +86,22 @@ internal static class FolderBench
 
         async Task<int> MeasureHostAsync(string host) =>
             int.Parse((await lab.RunAsync("exec", host, "--", "du", "-smx", lab.Data(host))).Split('\t')[0], CultureInfo.InvariantCulture);
+    }
+
+    private static FileSet Describe(int count) => new($"{count} files of 50 kB", count, 50_000);
+
+    private static async Task<(double Sent, double Copied, double Synced)> CompareAsync(
+        BenchLab lab, RsyncPeer rsync, string project, string what, string test)
+    {
+        var (copied, synced) = await rsync.CopyAsync($"{project}/site");
+        var began = Stopwatch.GetTimestamp();
+        var printed = await DeployAsync(lab, rsync, project);
+        var sent = Stopwatch.GetElapsedTime(began).TotalSeconds;
+        await AwaitAsync(lab, $"orch exec app_web {test}");
+        Console.WriteLine(
+            $"{what}: orch has sent it after {sent:F2} s, and a task has it after {Stopwatch.GetElapsedTime(began).TotalSeconds:F1} s; "
+            + $"rsync {copied:F2} s (ratio {sent / copied:F2}), with a sync {synced:F2} s (ratio {sent / synced:F2})\n{printed}");
+        return (sent, copied, synced);
     }
 
     private static async Task<string> CreateAsync(BenchLab lab, FileSet files, string compose)

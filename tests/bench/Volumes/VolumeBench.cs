@@ -12,6 +12,7 @@ internal static class VolumeBench
         ("next-large", 2000, megabytes => CopyBench.MeasureNextAsync(FileSet.Large(megabytes))),
         ("next-small", 200_000, files => CopyBench.MeasureNextAsync(FileSet.Small(files))),
         ("folder", 20_000, FolderBench.MeasureAsync),
+        ("folder-first", 20_000, FolderBench.MeasureFirstAsync),
         ("folder-disk", 100, FolderBench.MeasureDiskAsync),
         ("freeze", 20_000, FreezeBench.MeasureAsync),
         ("idle", 50, IdleVolumeBench.MeasureAsync),
