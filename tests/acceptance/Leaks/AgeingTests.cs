@@ -81,11 +81,14 @@ public sealed class AgeingTests(ITestOutputHelper output)
     private void PrintGrowth(List<HostUsage[]> samples, string resource, Func<HostUsage, long> read)
     {
         var tenth = Math.Max(1, samples.Count / 10);
-        var growths = samples[0].Select((_, host) => (Mean(samples[^tenth..], host) / Mean(samples[tenth..(2 * tenth)], host)) - 1);
-        var listed = string.Join(", ", growths.Select(growth => $"{growth:+0%;-0%;0%}"));
-        output.WriteLine($"{resource}, from round {2 * tenth} to {samples.Count}: {listed}");
+        foreach (var first in (int[])[2 * tenth, Math.Max(tenth, samples.Count / 3)])
+        {
+            var growths = samples[0].Select((_, host) => (MeanUpTo(samples.Count, host) / MeanUpTo(first, host)) - 1);
+            var listed = string.Join(", ", growths.Select(growth => $"{growth:+0%;-0%;0%}"));
+            output.WriteLine($"{resource}, from round {first} to {samples.Count}: {listed}");
+        }
 
-        double Mean(List<HostUsage[]> rounds, int host) => rounds.Average(hosts => read(hosts[host]));
+        double MeanUpTo(int round, int host) => samples[(round - tenth)..round].Average(hosts => read(hosts[host]));
     }
 
     /// <summary>Compares the peak of the last third with that of the rounds before, because a clean-up makes a sawtooth.</summary>
