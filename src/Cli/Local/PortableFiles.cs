@@ -14,27 +14,7 @@ internal sealed class PortableFiles : ILocalFiles
 
     internal static PortableFiles Instance { get; } = new();
 
-    public LocalFile? Find(string path)
-    {
-        var info = new FileInfo(path);
-        if ((int)info.Attributes == -1)
-        {
-            // .NET replaces the bytes that are not UTF-8, and then misses the file.
-            return path.Contains('\ufffd', StringComparison.Ordinal)
-                ? throw new IOException($"{path}: this client cannot read a file whose name is not UTF-8; rename the file")
-                : null;
-        }
-
-        // On Windows, the files of OneDrive are reparse points too, but they have no target.
-        if (info.Attributes.HasFlag(FileAttributes.ReparsePoint) && info.LinkTarget is not null)
-            return new(LocalFileKind.Symlink, 0);
-        if (info.Attributes.HasFlag(FileAttributes.Directory))
-            return new(LocalFileKind.Directory, 0);
-        return new(info.Length > 0 || OperatingSystem.IsWindows() ? LocalFileKind.Regular : KindOfEmpty(path), info.Length)
-        {
-            WeakVersion = FindVersion(info),
-        };
-    }
+    public LocalFile? Find(string path) => Find(new FileInfo(path), path);
 
     public IEnumerable<(string Path, LocalFile Status)>? ListVersions(IReadOnlyList<string> paths) =>
         OperatingSystem.IsWindows() ? null : StatProgram.List(paths);
@@ -53,7 +33,7 @@ internal sealed class PortableFiles : ILocalFiles
             ModifiedSeconds = modified.ToUnixTimeSeconds(),
             ModifiedNanoseconds = (uint)(modified.Ticks % TimeSpan.TicksPerSecond * TimeSpan.NanosecondsPerTick),
         };
-        return Find(path)?.Kind switch
+        return Find(info, path)?.Kind switch
         {
             LocalFileKind.Symlink => entry with { Kind = TarKind.Symlink, Mode = FileModes.Everybody, LinkName = ReadLink(info) },
             LocalFileKind.Directory => entry with
@@ -106,6 +86,27 @@ internal sealed class PortableFiles : ILocalFiles
     public void SyncDirectory(string path)
     {
         // .NET opens no directory.
+    }
+
+    private static LocalFile? Find(FileInfo info, string path)
+    {
+        if ((int)info.Attributes == -1)
+        {
+            // .NET replaces the bytes that are not UTF-8, and then misses the file.
+            return path.Contains('\ufffd', StringComparison.Ordinal)
+                ? throw new IOException($"{path}: this client cannot read a file whose name is not UTF-8; rename the file")
+                : null;
+        }
+
+        // On Windows, the files of OneDrive are reparse points too, but they have no target.
+        if (info.Attributes.HasFlag(FileAttributes.ReparsePoint) && info.LinkTarget is not null)
+            return new(LocalFileKind.Symlink, 0);
+        if (info.Attributes.HasFlag(FileAttributes.Directory))
+            return new(LocalFileKind.Directory, 0);
+        return new(info.Length > 0 || OperatingSystem.IsWindows() ? LocalFileKind.Regular : KindOfEmpty(path), info.Length)
+        {
+            WeakVersion = FindVersion(info),
+        };
     }
 
     /// <summary>
