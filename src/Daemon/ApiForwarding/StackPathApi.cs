@@ -1,4 +1,3 @@
-using Microsoft.AspNetCore.Http.Features;
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.ProjectFiles.Api;
 using Orchestrator.Shared.Http;
@@ -78,8 +77,7 @@ internal sealed class StackPathApi(ISwarmNode node, Func<RemoteEngineClient?> en
     private async Task ReceiveAsync(ApiRequest request)
     {
         var stack = Cluster.Admit(request);
-        request.Http.Features.GetRequiredFeature<IHttpBodyControlFeature>().AllowSynchronousIO = true;
-        await using var archive = new BufferedStream(request.Http.Request.Body, CopyBuffer.Size);
+        await using var archive = new BatchedReadStream(request.Http.Request.Body);
         await request.ReplyAsync(new FileUploadReply(await images.WriteAsync(archive, stack, request.Stop)));
     }
 }
