@@ -40,11 +40,13 @@ internal sealed class LayerShares(BlobStore blobs, TimeProvider time)
         return layer.RegisterPeer(node, now, now - (long)(Retention.TotalSeconds * time.TimestampFrequency));
     }
 
-    /// <summary>Each new layer removes the expired ones, so the table does not grow with a node's age.</summary>
+    /// <summary>Each new layer removes the expired and the deleted ones, so the table does not grow with a node's age.</summary>
     private SharedLayer Create(string digest, ChunkGrid grid, string? partialPath)
     {
-        foreach (var (key, old) in all.Where(l => l.Value.IsComplete && time.GetElapsedTime(l.Value.LastUsed) > Retention))
+        foreach (var (key, old) in all.Where(l => l.Value.IsComplete && (HasExpired(l.Value) || !blobs.Has(l.Key))))
             all.TryRemove(KeyValuePair.Create(key, old));
         return new(grid, blobs, digest, partialPath) { LastUsed = time.GetTimestamp() };
     }
+
+    private bool HasExpired(SharedLayer layer) => time.GetElapsedTime(layer.LastUsed) > Retention;
 }
