@@ -7,31 +7,14 @@ namespace Orchestrator.Cli.Local;
 /// <summary>The files of the client's machine, as .NET shows them on every system.</summary>
 internal sealed class PortableFiles : ILocalFiles
 {
+    /// <summary>The start of stat takes about as long as <see cref="FindOwner"/> for this many files.</summary>
+    private const int MinStatPaths = 50;
+
     private static readonly EnumerationOptions Everything = new() { AttributesToSkip = FileAttributes.None, IgnoreInaccessible = false };
 
     internal static PortableFiles Instance { get; } = new();
 
-    public LocalFile? Find(string path)
-    {
-        var info = new FileInfo(path);
-        if ((int)info.Attributes == -1)
-        {
-            // .NET replaces the bytes that are not UTF-8, and then misses the file.
-            return path.Contains('\ufffd', StringComparison.Ordinal)
-                ? throw new IOException($"{path}: this client cannot read a file whose name is not UTF-8; rename the file")
-                : null;
-        }
-
-        // On Windows, the files of OneDrive are reparse points too, but they have no target.
-        if (info.Attributes.HasFlag(FileAttributes.ReparsePoint) && info.LinkTarget is not null)
-            return new(LocalFileKind.Symlink, 0);
-        if (info.Attributes.HasFlag(FileAttributes.Directory))
-            return new(LocalFileKind.Directory, 0);
-        return new(info.Length > 0 || OperatingSystem.IsWindows() ? LocalFileKind.Regular : KindOfEmpty(path), info.Length)
-        {
-            WeakVersion = FindVersion(info),
-        };
-    }
+    public LocalFile? Find(string path) => Find(new FileInfo(path), path);
 
     public IEnumerable<(string Path, LocalFile Status)>? ListVersions(IReadOnlyList<string> paths) =>
         OperatingSystem.IsWindows() ? null : StatProgram.List(paths);
@@ -50,7 +33,7 @@ internal sealed class PortableFiles : ILocalFiles
             ModifiedSeconds = modified.ToUnixTimeSeconds(),
             ModifiedNanoseconds = (uint)(modified.Ticks % TimeSpan.TicksPerSecond * TimeSpan.NanosecondsPerTick),
         };
-        return Find(path)?.Kind switch
+        return Find(info, path)?.Kind switch
         {
             LocalFileKind.Symlink => entry with { Kind = TarKind.Symlink, Mode = FileModes.Everybody, LinkName = ReadLink(info) },
             LocalFileKind.Directory => entry with
@@ -86,6 +69,9 @@ internal sealed class PortableFiles : ILocalFiles
         return new TarScanner(archive).Next() is { } entry ? (entry.Uid, entry.Gid) : default;
     }
 
+    public IEnumerable<(uint Uid, uint Gid)> FindOwners(IReadOnlyList<string> paths) =>
+        OperatingSystem.IsLinux() && paths.Count >= MinStatPaths ? StatProgram.ListOwners(paths, FindOwner) : paths.Select(FindOwner);
+
     public Stream OpenRead(string path) => new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete, 0);
 
     public void Pack(Stream to, string path, string name, CancellationToken stop)
@@ -100,6 +86,27 @@ internal sealed class PortableFiles : ILocalFiles
     public void SyncDirectory(string path)
     {
         // .NET opens no directory.
+    }
+
+    private static LocalFile? Find(FileInfo info, string path)
+    {
+        if ((int)info.Attributes == -1)
+        {
+            // .NET replaces the bytes that are not UTF-8, and then misses the file.
+            return path.Contains('\ufffd', StringComparison.Ordinal)
+                ? throw new IOException($"{path}: this client cannot read a file whose name is not UTF-8; rename the file")
+                : null;
+        }
+
+        // On Windows, the files of OneDrive are reparse points too, but they have no target.
+        if (info.Attributes.HasFlag(FileAttributes.ReparsePoint) && info.LinkTarget is not null)
+            return new(LocalFileKind.Symlink, 0);
+        if (info.Attributes.HasFlag(FileAttributes.Directory))
+            return new(LocalFileKind.Directory, 0);
+        return new(info.Length > 0 || OperatingSystem.IsWindows() ? LocalFileKind.Regular : KindOfEmpty(path), info.Length)
+        {
+            WeakVersion = FindVersion(info),
+        };
     }
 
     /// <summary>
