@@ -129,18 +129,14 @@ internal sealed class SnapshotApi(NodeMembership membership, ResticHost restic)
     {
         using var client = new ResticClient(restic, wanted.Access);
         var reader = new BackupReader(client, wanted.Name);
-        return await (wanted.Snapshot is { } id ? reader.ListByIdAsync(id, stop) : reader.ShowAsync(stop)) ?? throw Missing(wanted);
+        return await (wanted.Snapshot is { } id ? reader.ListByIdAsync(id, stop) : reader.ListAsync(stop))
+            ?? throw new ApiException(404, BackupReader.DescribeMissing(wanted.Access.Repository));
     }
-
-    private static ApiException Missing(SnapshotListRequest wanted) => new(404, BackupReader.DescribeMissing(wanted.Access.Repository));
 
     /// <summary>The snapshot must be one of that volume: the user's right is for its name. A failure aborts the response.</summary>
     private async Task ReadHereAsync(SnapshotListRequest wanted, ApiRequest request)
     {
-        using var client = new ResticClient(restic, wanted.Access);
-        var reader = new BackupReader(client, wanted.Name);
-        var all = await reader.ListForAsync(wanted.Snapshot, request.Stop) ?? throw Missing(wanted);
-        var choice = SnapshotChoice.Make(all, wanted.Snapshot, null);
+        var choice = SnapshotChoice.Make(await ListHereAsync(wanted with { Snapshot = null }, request.Stop), wanted.Snapshot, null);
         var snapshot = choice.Snapshot ?? throw new ApiException(404, $"volume {wanted.Name}: {choice.Notice}");
         var path = wanted.Path is { Length: > 0 } given ? given : snapshot.IsDump ? BackupSnapshot.DumpFile
             : throw new ApiException(400, $"snapshot {snapshot.ShortId} has the volume's files and no dump: name a path in it");
@@ -148,10 +144,11 @@ internal sealed class SnapshotApi(NodeMembership membership, ResticHost restic)
             throw new ApiException(400, "path: must not contain a NUL character");
         if (snapshot.IsEmpty)
             throw new ApiException(404, $"snapshot {snapshot.ShortId} has no files: the volume was empty");
+        using var client = new ResticClient(restic, wanted.Access);
         request.Http.Response.ContentType = "application/octet-stream";
         try
         {
-            await reader.ReadAsync(
+            await new BackupReader(client, wanted.Name).ReadAsync(
                 snapshot.Id, path, chunk => request.Http.Response.Body.WriteAsync(chunk, request.Stop).AsTask(), request.Stop);
         }
         catch (FileNotFoundException missing)

@@ -30,18 +30,6 @@ public sealed class BackupReader(ResticClient restic, string name)
     public Task<IReadOnlyList<BackupSnapshot>?> ListAsync(CancellationToken stop) =>
         restic.Host.Listings.ListAsync(restic.LoginDigest, name, ListAsync, stop);
 
-    /// <summary>The same for a client, whose choice from the list <see cref="ListForAsync"/> then knows.</summary>
-    public async Task<IReadOnlyList<BackupSnapshot>?> ShowAsync(CancellationToken stop)
-    {
-        var all = await ListAsync(stop);
-        restic.Host.Shown.Keep(restic.LoginDigest, name, all ?? []);
-        return all;
-    }
-
-    /// <summary>The snapshots among which <see cref="SnapshotChoice.Make"/> has to look for the wanted one.</summary>
-    public async Task<IReadOnlyList<BackupSnapshot>?> ListForAsync(string? wanted, CancellationToken stop) =>
-        restic.Host.Shown.Take(restic.LoginDigest, name, wanted) is { } shown ? [shown] : await ListAsync(stop);
-
     /// <summary>Lists the volume that has a snapshot whose id begins so, whatever its name. The swarm is no volume.</summary>
     public async Task<IReadOnlyList<BackupSnapshot>?> ListByIdAsync(string id, CancellationToken stop)
     {
@@ -56,7 +44,7 @@ public sealed class BackupReader(ResticClient restic, string name)
     /// <summary>Finds the snapshot for a restore, as <see cref="SnapshotChoice.Make"/> does.</summary>
     public async Task<(BackupSnapshot Snapshot, string? Notice)> ChooseAsync(string? wanted, BackupLineage? own, CancellationToken stop)
     {
-        var all = await ListForAsync(wanted, stop) ?? throw new ResticException(DescribeMissing(restic.Location));
+        var all = await ListAsync(stop) ?? throw new ResticException(DescribeMissing(restic.Location));
         var choice = SnapshotChoice.Make(all, wanted, own);
         return (
             choice.Snapshot

@@ -22,8 +22,6 @@ public sealed class ResticHost(string dataRoot, TimeProvider time)
 
     internal SharedListings Listings { get; } = new(time);
 
-    internal ShownSnapshots Shown { get; } = new(time);
-
     /// <summary>The folders in which programs are looked up.</summary>
     internal string Programs { get; init; } = $"{Environment.GetEnvironmentVariable("PATH")}:{SearchPath.Default}";
 

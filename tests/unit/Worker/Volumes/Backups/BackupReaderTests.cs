@@ -39,22 +39,6 @@ public sealed class BackupReaderTests : IDisposable
         Assert.Equal(runs, Runs.Length);
     }
 
-    [Fact]
-    public async Task A_snapshot_that_a_client_has_just_seen_is_chosen_without_a_second_list()
-    {
-        const string listed = """[{"id":"ab12","time":"2027-01-01T00:00:00Z","hostname":"data","tags":["orch"]}]""";
-        using var restic = CreateClient("", failures: 0, listed);
-        using var stranger = new ResticClient(restic.Host, new() { Repository = root, Password = [.. "another password"u8] });
-        var (reader, stop) = (new BackupReader(restic, "data"), TestContext.Current.CancellationToken);
-
-        var shown = Assert.Single((await reader.ShowAsync(stop))!);
-        await new BackupReader(stranger, "data").ChooseAsync(shown.Id, own: null, stop);
-        Assert.Equal(2, Runs.Length);
-
-        Assert.Equal(shown, (await reader.ChooseAsync(shown.Id, own: null, stop)).Snapshot);
-        Assert.Equal(2, Runs.Length);
-    }
-
     [Theory]
     [InlineData(50_000_000, 5_000_000, false)]
     [InlineData(50_000_000, 20_000, true)]
@@ -63,12 +47,12 @@ public sealed class BackupReaderTests : IDisposable
     public void Only_a_small_restore_onto_a_disk_with_many_inodes_begins_without_a_count(long bytes, long inodes, bool needsCount) =>
         Assert.Equal(needsCount, BackupReader.NeedsCount(new() { Id = "ab12", SizeBytes = bytes }, inodes));
 
-    private ResticClient CreateClient(string error, int failures, string output = "[]")
+    private ResticClient CreateClient(string error, int failures)
     {
         ScriptFile.Write($"{root}/restic", $"""
             #!/bin/sh
             echo "$*" >>'{root}/runs'
-            [ "$(wc -l <'{root}/runs')" -le {failures} ] || exec echo '{output}'
+            [ "$(wc -l <'{root}/runs')" -le {failures} ] || exec echo '[]'
             echo '{error}' >&2
             exit 1
             """);
