@@ -36,6 +36,13 @@ async function confirm(action) {
     await button(action, dialog).or(button('Working…', dialog)).waitFor({ state: 'detached' });
 }
 
+async function openEditor() {
+    const reveal = button('Show passwords and edit');
+    await text.or(reveal).waitFor();
+    if (await reveal.isVisible())
+        await reveal.click();
+}
+
 /** WordPress shows its installer only if it has logged in to its database. */
 async function openSite(host, name) {
     const site = await (await browser.newContext({ ignoreHTTPSErrors: true })).newPage();
@@ -82,7 +89,7 @@ step('the deploy serves WordPress', async () => {
 });
 step('the editor has the pasted text with its route, and keeps a new comment', async () => {
     await page.getByRole('tab', { name: 'File' }).click();
-    await button('Show passwords and edit').click();
+    await openEditor();
     const kept = await text.inputValue();
     assert.equal(kept, `${wordpress}---\nservices:\n  wordpress:\n    x-orch:\n      routes: [blog.test]\n`);
     await text.fill(comment + kept);
@@ -91,7 +98,7 @@ step('the editor has the pasted text with its route, and keeps a new comment', a
     await button('Deploy').click();
     await see('blog is being deployed');
     await visit('/stacks/blog?show=file');
-    await button('Show passwords and edit').click();
+    await openEditor();
     assert.equal(await text.inputValue(), comment + kept);
     await shoot('kept');
 });

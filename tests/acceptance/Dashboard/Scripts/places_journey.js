@@ -108,7 +108,7 @@ step('a variable is stored, is not shown if it is a password, and is removed', a
     await dialog.getByRole('button', { name: 'Remove' }).click();
     await page.getByText('No variables yet.').waitFor();
 });
-step('a branch is watched, its failure is shown, and the watch is removed', async () => {
+step('the watch of a branch that cannot be read is refused in its dialog', async () => {
     await navigate(page, 'Builds');
     await page.getByRole('button', { name: 'Watch a branch' }).click();
     const dialog = page.getByRole('dialog');
@@ -116,9 +116,8 @@ step('a branch is watched, its failure is shown, and the watch is removed', asyn
     await dialog.getByLabel('Name of the watch').fill('site');
     await dialog.getByLabel('Image', { exact: true }).fill('localhost:1/nope');
     await dialog.getByRole('button', { name: 'Watch', exact: true }).click();
-    await page.getByText('Cannot be read').waitFor();
-    await page.getByRole('button', { name: 'Remove', exact: true }).click();
-    await dialog.getByRole('button', { name: 'Remove' }).click();
+    await dialog.getByRole('alert').getByText('localhost').first().waitFor();
+    await dialog.getByRole('button', { name: 'Cancel' }).click();
     await page.getByText('No watched branches.').waitFor();
 });
 step('a secret is created and replaced, is never shown, and is removed by its name', async () => {
