@@ -106,7 +106,7 @@ internal sealed class StackData(Invocation call, string stack)
     }
 
     /// <summary>Sends the requests at once. Every volume that is deleted is printed, also if another request fails.</summary>
-    /// <returns>The last refusal; null if there is none.</returns>
+    /// <returns>The message of the last request that found its volume in use. Null if no volume was in use.</returns>
     private async Task<string?> TryDeleteAsync(List<Deletion> deletions, CancellationToken stop)
     {
         var requests = deletions.ConvertAll(deletion => SendAsync(deletion.Path, stop));

@@ -25,7 +25,7 @@ internal static class DeployedValues
             ? Known.GetValue(history, _ => [.. Read(state, StackHistory.ListKept(state, stack), inputs).Union(ListFormer(inputs))])
             : [];
 
-    /// <summary>The <see cref="StackInputs.FormerValues"/> after a deploy or a rollback; null if there are none.</summary>
+    /// <summary>Plans the <see cref="StackInputs.FormerValues"/> that a deploy or a rollback stores. Null if it stores no value.</summary>
     /// <param name="next">The stack's inputs after it.</param>
     internal static List<string>? PlanFormer(ClusterState before, ClusterState after, string stack, StackInputs next)
     {

@@ -41,7 +41,8 @@ internal static class StandInRules
             return false;
         var runsBesideItself = HasSeveralReplicas(service) || state.RouteIndex.Forwards(service.Id);
         var isMember = MemberSets.AreNamedBySlot(service.Spec);
-        return runsBesideItself && !isMember && MayRunTwice(state, service, task) && !SharedFolderMounts.AreMountedBy(task.Spec);
+        var isInterchangeable = !isMember && !SharedFolderMounts.AreMountedBy(task.Spec);
+        return runsBesideItself && isInterchangeable && MayRunTwice(state, service, task);
     }
 
     /// <summary>Null if the node's tasks wait until it is lost: it is slow, has announced its stop, or is one of many.</summary>
