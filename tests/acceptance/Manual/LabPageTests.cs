@@ -4,6 +4,9 @@ namespace Orchestrator.Tests.Acceptance.Manual;
 public sealed class LabPageTests
 {
     [Fact]
+    public Task The_guide_starts_a_lab_and_keeps_a_site_running_through_a_power_cut() => FollowAsync("lab");
+
+    [Fact]
     public Task The_guide_keeps_a_site_at_one_address_of_a_LAN_through_a_power_cut_and_new_addresses() => FollowAsync("lan");
 
     [Fact]
