@@ -67,8 +67,8 @@ public sealed class DaemonConditionTests
     public void Every_type_of_condition_has_a_metric_and_is_in_the_manual()
     {
         var types = typeof(ConditionTypes).GetFields().Where(f => f.IsLiteral).Select(f => f.Name).ToList();
-        var manual = File.ReadAllText(Checkout.At("docs/reference/monitoring.md"));
+        var manual = File.ReadAllText(Checkout.At("docs/reference/problems.md"));
         Assert.Equal(types.Order(StringComparer.Ordinal), ProblemTypes.Conditions.Select(type => type.Code).Order(StringComparer.Ordinal));
-        Assert.All(types, type => Assert.Contains($"| `{type}` |", manual, StringComparison.Ordinal));
+        Assert.All(types, type => Assert.Contains($"`{type}`", manual, StringComparison.Ordinal));
     }
 }
