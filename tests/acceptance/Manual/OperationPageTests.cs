@@ -14,8 +14,8 @@ public sealed class OperationPageTests
 
         await reader.FollowGuideAsync(
             await reader.MakeReleaseAsync(),
-            "web-app", "backups", "more-nodes", "team", "https", "databases", "monitoring", "chores", "nodes", "small-servers",
-            "troubleshooting");
+            "web-app", "backups", "more-nodes", "team", "ci", "previews", "https", "databases", "volumes", "monitoring", "chores", "nodes",
+            "small-servers", "troubleshooting");
 
         await workstation.ShowsAsync("sh -c 'orch node ls --format {{.Hostname}} | sort'", "^host2\nhost3\nhost4$");
         await workstation.ShowsAsync("sh -c 'ORCH_TOKEN=$(cat ~/cluster/ci_token) orch stack ls --format {{.Name}}'", "^shop$");

@@ -12,7 +12,7 @@ public sealed class PageTests
         await reader.PrepareAsync("postgres:17", "python:3.13-slim");
         var (release, workstation) = (await reader.MakeReleaseAsync(), reader.Workstation);
 
-        await reader.FollowGuideAsync(release, "web-app", "deploys", "backups", "more-nodes", "team");
+        await reader.FollowGuideAsync(release, "web-app", "deploys", "backups", "more-nodes", "team", "ci", "previews");
 
         foreach (var host in lab.Hosts.Take(3))
             await workstation.EventuallyAsync($"curl -fsS --connect-to ::{host}: https://shop.example/", "^Hello, visitor ([6-9]|..+)\\.");

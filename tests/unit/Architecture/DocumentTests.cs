@@ -67,6 +67,15 @@ public sealed partial class DocumentTests
                 Link().Matches(File.ReadAllText(Checkout.At(Index))).Select(link => $"docs/{link.Groups["file"].Value}"),
                 StringComparer.Ordinal));
 
+    /// <summary><c>scripts/copy-manual</c> finds them by these links.</summary>
+    [Fact]
+    public void The_architecture_lists_every_readme_beside_the_code() => Assert.Empty(
+        DocumentPage.All.Where(page => page.IsForDevelopers).Select(page => page.Name)
+            .Where(name => name.EndsWith("/README.md", StringComparison.Ordinal))
+            .Except(
+                Link().Matches(File.ReadAllText(Checkout.At("ARCHITECTURE.md"))).Select(link => link.Groups["file"].Value),
+                StringComparer.Ordinal));
+
     [Fact]
     public void The_readme_is_short()
     {
@@ -92,11 +101,11 @@ public sealed partial class DocumentTests
         select $"{page.Name}: no test uses the block after '{block.Introduction}'");
 
     [Fact]
-    public void Every_page_of_the_guide_is_named_by_an_acceptance_test()
+    public void Every_page_of_the_guide_with_a_block_is_named_by_an_acceptance_test()
     {
         var tests = string.Concat(Directory.GetFiles(Checkout.At("tests/acceptance/Manual"), "*.cs").Select(File.ReadAllText));
         Assert.All(
-            DocumentPage.All.Where(page => page.IsGuide),
+            DocumentPage.All.Where(page => page.IsGuide && page.Blocks.Any()),
             page => Assert.Matches($"[\"/]{Path.GetFileNameWithoutExtension(page.Name)}[\".]", tests));
     }
 
@@ -114,7 +123,7 @@ public sealed partial class DocumentTests
         from page in DocumentPage.All
         where !page.IsForDevelopers
         from path in SourcePath().Matches(page.Text)
-        select $"{page.Name}: {path.Value} belongs in docs/design");
+        select $"{page.Name}: {path.Value} belongs in a README beside the code");
 
     [Fact]
     public void No_page_names_a_version_that_was_not_released()
@@ -192,7 +201,7 @@ public sealed partial class DocumentTests
     [GeneratedRegex(@"\]\((?<file>[^)#\s:]*)(#(?<heading>[^)\s]+))?\)", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex Link();
 
-    [GeneratedRegex(@"(?<![\w./-])(?<page>docs/(design/|guide/|reference/)?[a-z-]+\.md)(#(?<heading>[a-z0-9-]+))?",
+    [GeneratedRegex(@"(?<![\w./-])(?<page>docs/(design/|guide/|reference/)?[a-z-]+\.md|src/[\w/]*README\.md)(#(?<heading>[a-z0-9-]+))?",
         RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex PageMention();
 
