@@ -18,9 +18,10 @@ compile() {
 }
 
 # digest PATH… [FIND-EXPRESSION] hashes the names and contents of the files below the paths, and the settings of every build.
+# It leaves out READMEs, so that a change of a design page causes no build.
 digest() {
     (cd "$root" && find Directory.*.props Directory.Build.targets global.json packages.lock scripts/build.sh "$@" \
-        \( -name bin -o -name obj \) -prune -o -type f -print0 | LC_ALL=C sort -z | xargs -0 sha256sum | sha256sum)
+        \( -name bin -o -name obj -o -name README.md \) -prune -o -type f -print0 | LC_ALL=C sort -z | xargs -0 sha256sum | sha256sum)
 }
 
 # The digest of all files from which the binary is built.

@@ -2,10 +2,9 @@
 # Sourced by scripts/package, which sets the variables. Each make_FORMAT writes one package into $out and prints its path.
 # scripts/dist uses fill and glibc_version.
 
-# The checkout's layout is kept, so that the pages' links and the examples' relative paths work.
 copy_manual() { # DIRECTORY
     mkdir -p "$1/scripts"
-    cp -RP "$root"/{*.md,LICENSE,NOTICE,docs,examples} "$1/"
+    "$root/scripts/copy-manual" "$1"
     cp "$root/scripts/kernel.sh" "$1/scripts/" # for examples/appliance
     chmod -R u=rwX,go=rX "$1"
 }

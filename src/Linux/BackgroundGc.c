@@ -2,7 +2,7 @@
  * that grows with the heap, and a leader that is silent for 5 s is replaced.
  *
  * The linker's --wrap (BackgroundGc.props) puts these functions around two of the runtime's. BackgroundGcTests shows each fault with and
- * without them. Delete a function when a new runtime makes its test fail for the program without them (docs/design/size.md). */
+ * without them. Delete a function when a new runtime makes its test fail for the program without them. */
 #include <stdbool.h>
 #include <stdint.h>
 #include <unistd.h>

@@ -6,6 +6,7 @@ namespace Orchestrator.Linux;
 
 /// <summary>
 /// Sets the CPUs on which the calling thread may run (sched_setaffinity(2)). Children that it forks inherit the setting.
+/// A launch keeps its child on the CPU of the blocked parent: on another CPU it could wait a scheduler tick for a busy thread.
 /// </summary>
 public static unsafe partial class CpuAffinity
 {

@@ -7,7 +7,7 @@ namespace Orchestrator.Manager.Volumes;
 
 /// <summary>
 /// Plans the next step of the volumes that have to be on one node. A step changes their records, so they are planned again, until they need
-/// nothing more. docs/design/volumes.md has the protocol.
+/// nothing more. src/Manager/Volumes/README.md has the protocol.
 /// </summary>
 internal static class VolumeGroupPlan
 {

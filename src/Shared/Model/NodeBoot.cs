@@ -12,5 +12,6 @@ public sealed record NodeBoot
     public string Address { get => field ?? ""; init; } = "";
 
     /// <summary>A number on the node's disk that only grows. It is durable there before the node reports it.</summary>
+    /// <remarks>A lower one is only reported. No decision depends on it, because a newer snapshot has the same number.</remarks>
     public ulong Generation { get; init; }
 }

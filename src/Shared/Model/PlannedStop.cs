@@ -19,7 +19,7 @@ public enum StopStage
     [JsonStringEnumMemberName("tasks")] Tasks,
 }
 
-/// <summary>A node's announcement about a planned stop (docs/design/shutdown.md). Only the node itself changes it.</summary>
+/// <summary>A node's announcement about a planned stop (src/Worker/Agent/Stopping/README.md). Only that node changes it.</summary>
 public sealed record PlannedStop
 {
     public StopStage Stage { get; init; }

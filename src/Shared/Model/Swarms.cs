@@ -162,7 +162,7 @@ public sealed record SwarmOrchestrationOptions
     public bool? ChecksImages { get; init; }
 }
 
-/// <summary>The <c>Raft</c> of the swarm's spec: Docker's settings for snapshots and elections.</summary>
+/// <summary>The <c>Raft</c> of the swarm's spec: Docker's settings, of which only the snapshot interval has an effect.</summary>
 public sealed record SwarmRaftOptions
 {
     /// <summary>Log entries between snapshots.</summary>

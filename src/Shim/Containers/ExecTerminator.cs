@@ -11,6 +11,7 @@ namespace Orchestrator.Shim.Containers;
 /// <remarks>
 /// All processes are stopped first, so that no shell goes on to its next command. Then they end from the leaves up, and each parent
 /// collects its children before its own turn. A process that has left its parent earlier is a child of the first process, and stays.
+/// A subreaper would need one more process in every health check.
 /// </remarks>
 /// <param name="signal">SIGKILL, or SIGHUP, which spares the background jobs of the exec's terminal.</param>
 /// <param name="warn">Receives the reason why the first process may get a child after all.</param>

@@ -33,7 +33,8 @@ host_create() {
 repository_create() {
     local repository=$host/srv/orch
     mkdir -p "$repository/src"
-    cp -a "$root"/{scripts,packaging,docs,examples,Directory.*,global.json,packages.lock,*.md,LICENSE,NOTICE,.gitignore} "$repository/"
+    cp -a "$root"/{scripts,packaging,Directory.*,global.json,packages.lock,.gitignore} "$repository/"
+    "$root/scripts/copy-manual" "$repository"
     touch "$repository/src/empty"
     in_repository git init --quiet --initial-branch main
     commit_version 9.1.0

@@ -5,7 +5,7 @@ using Orchestrator.Tests.Simulation.Histories;
 
 namespace Orchestrator.Tests.Simulation.Events;
 
-/// <summary>Each feature meets each event, through the real command line. These are the cells <c>S</c> of docs/design/events.md.</summary>
+/// <summary>Each feature meets each event, through the real command line. These are the cells <c>S</c> of the README.</summary>
 public sealed class EventTests
 {
     /// <summary>Seconds. Longer than a node may be silent, and than any failover.</summary>
@@ -38,7 +38,8 @@ public sealed class EventTests
     [Fact]
     public void The_table_has_exactly_these_cells()
     {
-        var lines = File.ReadLines(Checkout.At("docs/design/events.md")).SkipWhile(line => !line.StartsWith("| feature |", StringComparison.Ordinal))
+        var lines = File.ReadLines(Checkout.At("tests/simulation/Events/README.md"))
+            .SkipWhile(line => !line.StartsWith("| feature |", StringComparison.Ordinal))
             .TakeWhile(line => line.StartsWith('|')).Select(line => line.Trim('|').Split('|', StringSplitOptions.TrimEntries)).ToList();
         var marked = from cells in lines.Skip(2)
                      from cell in cells.Zip(lines[0])

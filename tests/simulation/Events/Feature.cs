@@ -2,7 +2,7 @@ using Orchestrator.Tests.Simulation.Advice;
 
 namespace Orchestrator.Tests.Simulation.Events;
 
-/// <summary>A row of docs/design/events.md.</summary>
+/// <summary>A row of the table in README.md.</summary>
 /// <param name="StartAsync">Deploys the stack <c>app</c>, which uses the feature.</param>
 /// <param name="CheckAsync">Asserts that the feature works now.</param>
 internal sealed record Feature(string Name, Func<AdviceLab, Task> StartAsync, Func<AdviceLab, Task> CheckAsync)

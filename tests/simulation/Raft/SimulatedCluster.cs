@@ -116,7 +116,7 @@ internal sealed class SimulatedCluster
             GoBack(voter);
     }
 
-    /// <summary>Within the guarantee of docs/design/state.md: one voter at a time, which hears the leader first.</summary>
+    /// <summary>Within the guarantee of src/Manager/Raft/README.md: one voter at a time, which hears the leader first.</summary>
     private void GoBack(SimulatedVoter voter)
     {
         var term = voters.Max(v => v.Core.Term);

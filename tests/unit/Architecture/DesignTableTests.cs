@@ -2,13 +2,13 @@ using System.Text.RegularExpressions;
 
 namespace Orchestrator.Tests.Unit.Architecture;
 
-/// <summary>The tables in docs/design promise only what a test checks.</summary>
+/// <summary>The tables of the design pages promise only what a test checks.</summary>
 public sealed partial class DesignTableTests
 {
     [Fact]
     public void Every_row_of_the_threat_model_names_tests_that_exist()
     {
-        var rows = File.ReadLines(Checkout.At("docs/design/threat-model.md"))
+        var rows = File.ReadLines(Checkout.At("src/Shared/Security/README.md"))
             .SkipWhile(line => line != "| who | may | may not | tests |").Skip(2)
             .TakeWhile(line => line.StartsWith('|')).Select(line => line.Split('|')).ToList();
 
@@ -20,7 +20,7 @@ public sealed partial class DesignTableTests
     [Fact]
     public void Every_cell_of_the_table_of_events_names_tests_that_exist_or_a_reason()
     {
-        var lines = File.ReadAllLines(Checkout.At("docs/design/events.md"));
+        var lines = File.ReadAllLines(Checkout.At("tests/simulation/Events/README.md"));
         var rows = lines.SkipWhile(line => !line.StartsWith("| feature |", StringComparison.Ordinal)).Skip(2)
             .TakeWhile(line => line.StartsWith('|')).Select(line => line.Trim('|').Split('|', StringSplitOptions.TrimEntries));
         var tests = rows.SelectMany(cells => cells.Skip(1)).SelectMany(cell => cell.Split(' ')).Distinct()

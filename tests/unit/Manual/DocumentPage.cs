@@ -15,10 +15,14 @@ internal sealed partial record DocumentPage(string Name, string Text)
         Read("README.md"), Read("ARCHITECTURE.md"), Read("CONTRIBUTING.md"),
         .. Directory.GetFiles(Checkout.At("docs"), "*.md", SearchOption.AllDirectories)
             .Select(file => $"docs/{Path.GetRelativePath(Checkout.At("docs"), file)}").Order(StringComparer.Ordinal).Select(Read),
+        .. Directory.GetFiles(Checkout.At("src"), "README.md", SearchOption.AllDirectories)
+            .Select(file => $"src/{Path.GetRelativePath(Checkout.At("src"), file)}")
+            .Where(name => !name.Contains("/obj/", StringComparison.Ordinal) && !name.Contains("/bin/", StringComparison.Ordinal))
+            .Order(StringComparer.Ordinal).Select(Read),
+        Read("tests/README.md"), Read("tests/simulation/Events/README.md"),
     ];
 
-    internal bool IsForDevelopers =>
-        Name is "ARCHITECTURE.md" or "CONTRIBUTING.md" || Name.StartsWith("docs/design/", StringComparison.Ordinal);
+    internal bool IsForDevelopers => Name != "README.md" && !Name.StartsWith("docs/", StringComparison.Ordinal);
 
     internal bool IsGenerated => Text.Contains("<!-- Generated from the code.", StringComparison.Ordinal);
 

@@ -7,7 +7,7 @@ namespace Orchestrator.Shared.Model.Volumes;
 
 /// <summary>
 /// The cluster's record of a local volume that belongs to slots. In each epoch one node, the primary, may write it. The leader decides the
-/// members here; nodes report <see cref="Status"/>. docs/design/volumes.md has the protocol.
+/// members here; nodes report <see cref="Status"/>. src/Manager/Volumes/README.md has the protocol.
 /// </summary>
 public sealed record OwnedVolume
 {

@@ -1,6 +1,6 @@
 namespace Orchestrator.Shared.Model.Volumes;
 
-/// <summary>The primary of a volume serves it to other nodes. docs/design/shared-folders.md has the protocol.</summary>
+/// <summary>The primary of a volume serves it to other nodes. src/Worker/Volumes/SharedFolders/README.md has the protocol.</summary>
 public sealed record VolumeShare
 {
     /// <summary>The services whose spec or tasks mount it as a shared folder. Their slots are no <see cref="OwnedVolume.Users"/>.</summary>

@@ -10,7 +10,8 @@ using Orchestrator.Worker.Volumes.SharedFolders.Relay;
 namespace Orchestrator.Worker.Agent.SharedFolders;
 
 /// <summary>
-/// The node's side of shared folders (docs/design/shared-folders.md): one loop brings its relay and its mounts in line with its roles.
+/// The node's side of shared folders (src/Worker/Volumes/SharedFolders/README.md).
+/// One loop brings its relay and its mounts in line with its roles.
 /// Without a shared folder it has no timer and no process.
 /// </summary>
 internal sealed class SharedFolderAgent(SharingHost host, VolumeServices services, Func<IEnumerable<VolumeRole>> listRoles)

@@ -6,7 +6,7 @@ using Orchestrator.Worker.Agent.Tasks;
 namespace Orchestrator.Worker.Agent.Stopping;
 
 /// <summary>
-/// The steps of a node's planned stop (docs/design/shutdown.md). Each wait is bounded on this node's clock, and the tasks are stopped
+/// The steps of a node's planned stop (README.md in this folder). Each wait is bounded on this node's clock, and the tasks are stopped
 /// in order also without a leader.
 /// </summary>
 public sealed class StopSequence

@@ -13,8 +13,8 @@ using Orchestrator.Worker.Volumes.Backups;
 namespace Orchestrator.Worker.Agent.Volumes;
 
 /// <summary>
-/// The node's side of owned volumes (docs/design/volumes.md): gives each record its <see cref="VolumeRunner"/>. It lasts as long as the
-/// daemon, because containers start before the node's agent does. Without a record it has no loop and no timer.
+/// The node's side of owned volumes (src/Manager/Volumes/README.md): gives each record its <see cref="VolumeRunner"/>.
+/// It lasts as long as the daemon, because containers start before the node's agent does. Without a record it has no loop and no timer.
 /// </summary>
 public sealed class VolumeAgent
 {

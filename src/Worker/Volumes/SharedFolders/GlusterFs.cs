@@ -4,7 +4,7 @@ namespace Orchestrator.Worker.Volumes.SharedFolders;
 
 /// <summary>
 /// The programs and settings of GlusterFS: one brick without glusterd, and a FUSE client for each mount. Both speak over unix sockets only.
-/// docs/design/shared-folders.md has the reasons for the settings.
+/// README.md in this folder has the reasons for the settings.
 /// </summary>
 public static class GlusterFs
 {

@@ -4,7 +4,10 @@ using Orchestrator.Shared.Routes;
 
 namespace Orchestrator.Manager.Routes.DnsRecords.Providers;
 
-/// <summary>A provider whose API orch calls itself. A change reads the name's records, writes their whole set, and reads it back.</summary>
+/// <summary>
+/// A provider whose API orch calls itself, because lexicon misses its bare domains, wildcards or errors.
+/// A change reads the name's records, writes their whole set, and reads it back.
+/// </summary>
 internal sealed class ApiProvider(string provider, IRecordApi api, int ttl) : IDnsProvider
 {
     private const int TextTtl = 120;

@@ -6,7 +6,7 @@ namespace Orchestrator.Worker.Volumes.SharedFolders.Relay.Sessions;
 
 /// <summary>
 /// One connection of a mount's client, which outlasts those to its servers. It decides for each call whether that is sent, waits or fails
-/// (docs/design/shared-folders.md). It has neither sockets nor timers. Thread-safe.
+/// (src/Worker/Volumes/SharedFolders/README.md). It has neither sockets nor timers. Thread-safe.
 /// </summary>
 internal sealed class MountSession
 {
