@@ -25,11 +25,10 @@ public static partial class RouteKeys
 
     private static Key[] ConditionKeys() =>
     [
-        Names("methods", r => [.. r.Conditions.Where(IsMethods).SelectMany(condition => condition.Values)], WithMethods,
-            "only requests with one of these methods") with { Property = nameof(HttpRoute.Conditions), IfEmpty = IfUnconditional },
+        Names("methods", r => [.. r.Conditions.Where(IsMethods).SelectMany(condition => condition.Values)], WithMethods)
+            with { Property = nameof(HttpRoute.Conditions), IfEmpty = IfUnconditional },
         new("match_headers",
-            new(SettingShape.Pairs, "a mapping or NAME=value items") { Explain = (_, _) => RouteValidation.TooManyHeaders },
-            "only requests whose headers have these values")
+            new(SettingShape.Pairs, "a mapping or NAME=value items") { Explain = (_, _) => RouteValidation.TooManyHeaders })
         {
             IsOpen = true, Property = nameof(HttpRoute.Conditions), IfEmpty = IfUnconditional, Set = WithHeaderCondition,
             List = r => r.Conditions.Where(condition => condition is { HasKey: true, Subject: ConditionSubject.Header })
@@ -37,8 +36,9 @@ public static partial class RouteKeys
         },
 
         // They come from Traefik's labels, and are only shown.
-        new("conditions", Text, null)
+        new("conditions", Text)
         {
+            IsReadOnly = true,
             List = r => r.Conditions.Where(condition => !condition.HasKey).Select(other => KeyValuePair.Create("conditions", $"{other}")),
         },
     ];
@@ -46,88 +46,76 @@ public static partial class RouteKeys
     private static Key[] MiddlewareKeys() =>
     [
         Key.Create("challenge", Choice("auto", "http", "dns", "wildcard"), r => (int)r.Challenge,
-            (r, v) => r with { Challenge = (ChallengeChoice)(v ?? 0) }, "the [ACME challenge](certificates.md#dns-challenges) type"),
-        Key.Create("timeout", Timeout, r => r.Timeout, (r, v) => r with { Timeout = v },
-            "the idle timeout of a request, or `none`; `2m` by default"),
-        Key.Create("compress", Flag, r => r.Compress, (r, v) => r with { Compress = v == true }, "compress text with Brotli or gzip"),
-        Key.Create("raw_path", Flag, r => r.RawPath, (r, v) => r with { RawPath = v == true }, "forward the path as the client sent it"),
-        Key.TextOrMapping("rewrite", "the path that is sent to the tasks instead of `path`") with { Property = nameof(HttpRoute.Rewrites) },
+            (r, v) => r with { Challenge = (ChallengeChoice)(v ?? 0) }),
+        Key.Create("timeout", Timeout, r => r.Timeout, (r, v) => r with { Timeout = v }),
+        Key.Create("compress", Flag, r => r.Compress, (r, v) => r with { Compress = v == true }),
+        Key.Create("raw_path", Flag, r => r.RawPath, (r, v) => r with { RawPath = v == true }),
+        Key.TextOrMapping("rewrite") with { Property = nameof(HttpRoute.Rewrites) },
         Rule("rewrite.pattern", r => r.Rewrites, rule => rule.Pattern,
-            (r, v) => r with { Rewrites = [Only(r.Rewrites) with { Pattern = v }] },
-            "a regular expression for the part of the path that is replaced"),
-        Rule("rewrite.to", r => r.Rewrites, rule => rule.To, (r, v) => r with { Rewrites = [Only(r.Rewrites) with { To = v }] },
-            "the replacement") with { IsRequired = true },
-        Key.Mapping("redirect_regex", "redirects the requests whose URL matches") with { Property = nameof(HttpRoute.RedirectRules) },
+            (r, v) => r with { Rewrites = [Only(r.Rewrites) with { Pattern = v }] }),
+        Rule("rewrite.to", r => r.Rewrites, rule => rule.To, (r, v) => r with { Rewrites = [Only(r.Rewrites) with { To = v }] })
+            with { IsRequired = true },
+        Key.Mapping("redirect_regex") with { Property = nameof(HttpRoute.RedirectRules) },
         Rule("redirect_regex.pattern", r => r.RedirectRules, rule => rule.Pattern,
-            (r, v) => r with { RedirectRules = [Only(r.RedirectRules) with { Pattern = v }] }, "a regular expression for the URL")
+            (r, v) => r with { RedirectRules = [Only(r.RedirectRules) with { Pattern = v }] })
             with { IsRequired = true },
         Rule("redirect_regex.to", r => r.RedirectRules, rule => rule.To,
-            (r, v) => r with { RedirectRules = [Only(r.RedirectRules) with { To = v }] }, "the replacement") with { IsRequired = true },
+            (r, v) => r with { RedirectRules = [Only(r.RedirectRules) with { To = v }] }) with { IsRequired = true },
         Key.Create("redirect_regex.permanent", Flag, r => r.RedirectRules.Any(rule => rule.IsPermanent),
-            (r, v) => r with { RedirectRules = [Only(r.RedirectRules) with { IsPermanent = v == true }] }, "301 instead of 302"),
+            (r, v) => r with { RedirectRules = [Only(r.RedirectRules) with { IsPermanent = v == true }] }),
         .. ForwardAuthKeys(),
         .. CorsKeys(),
-        Key.Create("satisfy", Choice("all", "any"), r => (int)r.Satisfy, (r, v) => r with { Satisfy = (SatisfyRule)(v ?? 0) },
-            "`any`: the addresses of `allow` need no login, and all others may log in"),
-        Key.Create("error_page", Text, r => r.ErrorPage, (r, v) => r with { ErrorPage = v },
-            "the config with [your own page](routes.md#errors-and-maintenance) for errors and maintenance") with { NamesConfig = true },
+        Key.Create("satisfy", Choice("all", "any"), r => (int)r.Satisfy, (r, v) => r with { Satisfy = (SatisfyRule)(v ?? 0) }),
+        Key.Create("error_page", Text, r => r.ErrorPage, (r, v) => r with { ErrorPage = v }) with { NamesConfig = true },
 
         // It comes from Traefik's labels, and is only shown.
-        new("error_service", Text, null) { List = r => r.ErrorService is { } pages ? [new("error_service", $"{pages}")] : [] },
+        new("error_service", Text) { IsReadOnly = true, List = r => r.ErrorService is { } pages ? [new("error_service", $"{pages}")] : [] },
     ];
 
     private static Key[] ForwardAuthKeys() =>
     [
-        Key.TextOrMapping("forward_auth", "the service that [allows or denies](routes.md#single-sign-on) each request")
-            with { IfEmpty = IfOpen },
-        Key.Create("forward_auth.service", Text, r => r.ForwardAuth?.Service, (r, v) => With(r, Auth(r) with { Service = v! }),
-            "a service of the file, or the full name of another one") with { IsRequired = true, IfEmpty = IfOpen },
-        Key.Create("forward_auth.port", SettingSyntax.Count(1), r => r.ForwardAuth?.Port, (r, v) => With(r, Auth(r) with { Port = v }),
-            "its port; by default the one that the program opens"),
-        Key.Create("forward_auth.path", Text, r => r.ForwardAuth?.Path, (r, v) => With(r, Auth(r) with { Path = v }),
-            "the path to request; `/` by default"),
+        Key.TextOrMapping("forward_auth") with { IfEmpty = IfOpen },
+        Key.Create("forward_auth.service", Text, r => r.ForwardAuth?.Service, (r, v) => With(r, Auth(r) with { Service = v! }))
+            with { IsRequired = true, IfEmpty = IfOpen },
+        Key.Create("forward_auth.port", SettingSyntax.Count(1), r => r.ForwardAuth?.Port, (r, v) => With(r, Auth(r) with { Port = v })),
+        Key.Create("forward_auth.path", Text, r => r.ForwardAuth?.Path, (r, v) => With(r, Auth(r) with { Path = v })),
         Key.Create("forward_auth.protocol", Choice("http", "h2c", "https"), r => (int?)r.ForwardAuth?.Protocol,
-            (r, v) => With(r, Auth(r) with { Protocol = (BackendProtocol)(v ?? 0) }), "the protocol to that service; `http` by default"),
-        Names("forward_auth.headers", r => Auth(r).Headers, (r, v) => With(r, Auth(r) with { Headers = v }),
-            "the headers of its response that the task gets"),
-        Names("forward_auth.cookies", r => Auth(r).Cookies, (r, v) => With(r, Auth(r) with { Cookies = v }),
-            "the cookies that it may set for a client that it allows"),
-        Key.Create("forward_auth.login", Text, r => r.ForwardAuth?.Login, (r, v) => With(r, Auth(r) with { Login = v }),
-            "the URL to which a browser is sent if the service responds with 401"),
+            (r, v) => With(r, Auth(r) with { Protocol = (BackendProtocol)(v ?? 0) })),
+        Names("forward_auth.headers", r => Auth(r).Headers, (r, v) => With(r, Auth(r) with { Headers = v })),
+        Names("forward_auth.cookies", r => Auth(r).Cookies, (r, v) => With(r, Auth(r) with { Cookies = v })),
+        Key.Create("forward_auth.login", Text, r => r.ForwardAuth?.Login, (r, v) => With(r, Auth(r) with { Login = v })),
         Key.Create("forward_auth.preserve_host", Flag, r => r.ForwardAuth?.PreserveHost,
-            (r, v) => With(r, Auth(r) with { PreserveHost = v == true }), "send it the request's `Host` instead of its own name"),
+            (r, v) => With(r, Auth(r) with { PreserveHost = v == true })),
     ];
 
     private static Key[] CorsKeys() =>
     [
-        Key.TextOrMapping("cors", "the origins whose pages may read responses"),
-        Names("cors.origins", r => Cors(r).Origins, (r, v) => With(r, Cors(r) with { Origins = v }),
-            "origins such as `https://app.shop.example`, or `*`") with { IsRequired = true },
+        Key.TextOrMapping("cors"),
+        Names("cors.origins", r => Cors(r).Origins, (r, v) => With(r, Cors(r) with { Origins = v })) with { IsRequired = true },
 
         // They come from Traefik's labels, and are only shown.
-        new("cors.origin_patterns", Text, null)
+        new("cors.origin_patterns", Text)
         {
+            IsReadOnly = true,
             List = r => Cors(r).OriginPatterns.Select(pattern => KeyValuePair.Create("cors.origin_patterns", pattern)),
         },
-        Names("cors.methods", r => Cors(r).Methods, (r, v) => With(r, Cors(r) with { Methods = v }), "allowed methods; by default any"),
-        Names("cors.headers", r => Cors(r).Headers, (r, v) => With(r, Cors(r) with { Headers = v }), "allowed headers; by default any"),
-        Names("cors.expose", r => Cors(r).Expose, (r, v) => With(r, Cors(r) with { Expose = v }), "the headers that scripts may read"),
-        Key.Create("cors.credentials", Flag, r => r.Cors?.Credentials, (r, v) => With(r, Cors(r) with { Credentials = v == true }),
-            "allow requests with cookies"),
+        Names("cors.methods", r => Cors(r).Methods, (r, v) => With(r, Cors(r) with { Methods = v })),
+        Names("cors.headers", r => Cors(r).Headers, (r, v) => With(r, Cors(r) with { Headers = v })),
+        Names("cors.expose", r => Cors(r).Expose, (r, v) => With(r, Cors(r) with { Expose = v })),
+        Key.Create("cors.credentials", Flag, r => r.Cors?.Credentials, (r, v) => With(r, Cors(r) with { Credentials = v == true })),
         Key.Create("cors.max_age", SettingSyntax.Duration("a duration such as 10m", _ => true), r => r.Cors?.MaxAge,
-            (r, v) => With(r, Cors(r) with { MaxAge = v }), "how long a browser caches a preflight response"),
+            (r, v) => With(r, Cors(r) with { MaxAge = v })),
     ];
 
     /// <summary>The row of a list of words.</summary>
-    private static Key Names(
-        string name, Func<HttpRoute, IReadOnlyList<string>> get, Func<HttpRoute, string[], HttpRoute> set, string meaning) =>
+    private static Key Names(string name, Func<HttpRoute, IReadOnlyList<string>> get, Func<HttpRoute, string[], HttpRoute> set) =>
         Items(name, get, (r, v) => RouteOptions.Split(v) is [_, ..] items ? set(r, [.. get(r), .. items]) : null,
-            $"'{name}' is empty: give it a value, or remove it", meaning);
+            $"'{name}' is empty: give it a value, or remove it");
 
     /// <summary>The key sets the only rule of a route's own, and lists all rules from Traefik's labels.</summary>
     private static Key Rule(
         string name, Func<HttpRoute, IReadOnlyList<RewriteRule>> rules, Func<RewriteRule, string?> get,
-        Func<HttpRoute, string, HttpRoute> set, string meaning) => new(name, Text, meaning)
+        Func<HttpRoute, string, HttpRoute> set) => new(name, Text)
         {
             Set = (route, _, text) => set(route, text),
             List = route => rules(route).Select(get).OfType<string>().Select(text => KeyValuePair.Create(name, text)),

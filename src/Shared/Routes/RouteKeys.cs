@@ -30,53 +30,45 @@ public static partial class RouteKeys
 
     public static SettingTable<HttpRoute> Table { get; } = new(
     [
-        Key.Create("host", Host, r => r.Host, (r, v) => r with { Host = v! },
-            "a name, or a wildcard such as `*.shop.example`. [Routes](routes.md#options) has the details of all keys."),
-        Key.Create("path", Text, r => r.Path, (r, v) => r with { Path = RouteOptions.NormalizePath(v!, r.Match) },
-            "only this path and the paths below it"),
-        Key.Create("match", Choice("segments", "prefix", "exact"), r => (int)r.Match, (r, v) => r with { Match = (PathMatch)(v ?? 0) },
-            "how paths are matched; `segments` by default"),
+        Key.Create("host", Host, r => r.Host, (r, v) => r with { Host = v! }),
+        Key.Create("path", Text, r => r.Path, (r, v) => r with { Path = RouteOptions.NormalizePath(v!, r.Match) }),
+        Key.Create("match", Choice("segments", "prefix", "exact"), r => (int)r.Match, (r, v) => r with { Match = (PathMatch)(v ?? 0) }),
         .. ConditionKeys(),
-        Key.Create("port", SettingSyntax.Count(1), r => r.Port, (r, v) => r with { Port = v },
-            "the port of the tasks; by default the one that the program opens"),
+        Key.Create("port", SettingSyntax.Count(1), r => r.Port, (r, v) => r with { Port = v }),
         Key.Create("protocol", Choice("http", "h2c", "https", "tcp"), r => (int)r.Protocol,
-            (r, v) => r with { Protocol = (BackendProtocol)(v ?? 0) }, "the protocol to the tasks; `http` by default"),
-        Key.Create("published", SettingSyntax.Count(1), r => r.Published, (r, v) => r with { Published = v },
-            "the port on which the proxies listen for a [TCP route](routes.md#tcp-routes); by default their HTTPS port"),
+            (r, v) => r with { Protocol = (BackendProtocol)(v ?? 0) }),
+        Key.Create("published", SettingSyntax.Count(1), r => r.Published, (r, v) => r with { Published = v }),
         Key.Create("tls", Choice("true", "false", "optional") with { Shape = SettingShape.Word }, r => (int)r.Schemes,
-            (r, v) => r with { Schemes = (RouteSchemes)(v ?? 0) }, "`true` by default"),
-        Key.Create("certificate", Text, r => r.Certificate, (r, v) => r with { Certificate = v },
-            "the secret with [your own certificate](certificates.md#your-own-certificate)") with { NamesSecret = true },
-        Key.Create("key", Text, r => r.Key, (r, v) => r with { Key = v }, "the secret with its key") with { NamesSecret = true },
-        Key.Create("redirect", Text, r => r.Redirect, (r, v) => r with { Redirect = HostNames.Normalize(v!) ?? v },
-            "the host name, path or URL to which requests are redirected"),
-        Items("strip_prefix", r => r.StripPrefixes, WithPrefixes, "'strip_prefix: true' removes the route's path, and the route has none",
-            "`true` removes `path` from the request; or a list of prefixes") with { Property = nameof(HttpRoute.StripPrefixes) },
-        Headers("request_headers", r => r.RequestHeaders, (r, v) => r with { RequestHeaders = v }, "headers to set in requests"),
-        Headers("response_headers", r => r.ResponseHeaders, (r, v) => r with { ResponseHeaders = v }, "headers to set in responses"),
-        Key.TextOrMapping("basic_auth", "the secret with lines of `htpasswd`") with { IfEmpty = IfOpen },
+            (r, v) => r with { Schemes = (RouteSchemes)(v ?? 0) }),
+        Key.Create("certificate", Text, r => r.Certificate, (r, v) => r with { Certificate = v }) with { NamesSecret = true },
+        Key.Create("key", Text, r => r.Key, (r, v) => r with { Key = v }) with { NamesSecret = true },
+        Key.Create("redirect", Text, r => r.Redirect, (r, v) => r with { Redirect = HostNames.Normalize(v!) ?? v }),
+        Items("strip_prefix", r => r.StripPrefixes, WithPrefixes, "'strip_prefix: true' removes the route's path, and the route has none")
+            with { Property = nameof(HttpRoute.StripPrefixes) },
+        Headers("request_headers", r => r.RequestHeaders, (r, v) => r with { RequestHeaders = v }),
+        Headers("response_headers", r => r.ResponseHeaders, (r, v) => r with { ResponseHeaders = v }),
+        Key.TextOrMapping("basic_auth") with { IfEmpty = IfOpen },
         Key.Create("basic_auth.secret", Text, r => r.BasicAuth?.Secret,
-            (r, v) => r with { BasicAuth = (r.BasicAuth ?? new()) with { Secret = v } }, "the secret with lines of `htpasswd`")
+            (r, v) => r with { BasicAuth = (r.BasicAuth ?? new()) with { Secret = v } })
             with { IsRequired = true, NamesSecret = true },
 
         // They come from Traefik's labels, and are only counted.
-        new("basic_auth.users", Text, null)
-            { List = r => r.BasicAuth?.Users.Count is > 0 and var n ? [new("basic_auth.users", $"{n}")] : [] },
+        new("basic_auth.users", Text)
+            { IsReadOnly = true, List = r => r.BasicAuth?.Users.Count is > 0 and var n ? [new("basic_auth.users", $"{n}")] : [] },
         Key.Create("basic_auth.realm", Text, r => r.BasicAuth?.Realm,
-            (r, v) => r with { BasicAuth = (r.BasicAuth ?? new()) with { Realm = v } }, "the realm that is sent to the browser"),
+            (r, v) => r with { BasicAuth = (r.BasicAuth ?? new()) with { Realm = v } }),
         Items("allow", r => r.Allow, (r, v) => RouteOptions.Split(v) is [_, ..] items ? r with { Allow = [.. r.Allow, .. items] } : null,
-            "'allow' is empty: name addresses or ranges such as 10.0.0.0/8, or remove it to serve all clients",
-            "the allowed client IP addresses and ranges") with { IfEmpty = IfOpen },
-        Key.Create("max_body", Size, r => r.MaxBody, (r, v) => r with { MaxBody = v }, "the maximum size of a request body"),
-        Key.TextOrMapping("rate_limit", "the rate limit per client and node, such as `100/s`"),
-        Key.Create("rate_limit.rate", Rate, r => r.RateLimit, (r, v) => r with { RateLimit = v! with { Burst = r.RateLimit?.Burst } },
-            "the allowed request rate per client and node") with { IsRequired = true },
+            "'allow' is empty: name addresses or ranges such as 10.0.0.0/8, or remove it to serve all clients") with { IfEmpty = IfOpen },
+        Key.Create("max_body", Size, r => r.MaxBody, (r, v) => r with { MaxBody = v }),
+        Key.TextOrMapping("rate_limit"),
+        Key.Create("rate_limit.rate", Rate, r => r.RateLimit, (r, v) => r with { RateLimit = v! with { Burst = r.RateLimit?.Burst } })
+            with { IsRequired = true },
         Key.Create("rate_limit.burst", SettingSyntax.Count(1), r => r.RateLimit?.Burst,
-            (r, v) => r with { RateLimit = (r.RateLimit ?? new()) with { Burst = v } }, "the number of requests allowed in a burst"),
+            (r, v) => r with { RateLimit = (r.RateLimit ?? new()) with { Burst = v } }),
         Key.Create("sticky", SettingSyntax.Text("true, false or a word") with { Shape = SettingShape.Word },
             r => r.StickyCookie == DefaultStickyCookie ? "true" : r.StickyCookie,
-            (r, v) => r with { StickyCookie = bool.TryParse(v, out var isOn) ? (isOn ? DefaultStickyCookie : null) : v },
-            "`true`, or the name of the cookie that keeps a client on one task") with { Property = nameof(HttpRoute.StickyCookie) },
+            (r, v) => r with { StickyCookie = bool.TryParse(v, out var isOn) ? (isOn ? DefaultStickyCookie : null) : v })
+            with { Property = nameof(HttpRoute.StickyCookie) },
         .. MiddlewareKeys(),
     ]);
 
@@ -84,8 +76,8 @@ public static partial class RouteKeys
 
     /// <param name="refusal">The message for a text of which <paramref name="add"/> makes null.</param>
     private static Key Items(
-        string name, Func<HttpRoute, IReadOnlyList<string>> get, Func<HttpRoute, string, HttpRoute?> add, string refusal, string meaning) =>
-        new(name, new(SettingShape.List, "a string or a list of strings") { Explain = (_, _) => refusal }, meaning)
+        string name, Func<HttpRoute, IReadOnlyList<string>> get, Func<HttpRoute, string, HttpRoute?> add, string refusal) =>
+        new(name, new(SettingShape.List, "a string or a list of strings") { Explain = (_, _) => refusal })
         {
             Set = (route, _, text) => add(route, text),
             List = route => get(route).OfType<string>().Select(item => KeyValuePair.Create(name, item)),
@@ -99,9 +91,9 @@ public static partial class RouteKeys
 
     // Sorted, so that another order of the same headers is the same spec.
     private static Key Headers(
-        string name, Func<HttpRoute, IReadOnlyDictionary<string, string>> get, Func<HttpRoute, Dictionary<string, string>, HttpRoute> set,
-        string meaning) =>
-        new(name, new(SettingShape.Pairs, "a mapping or NAME=value items") { Explain = (_, _) => RouteValidation.TooManyHeaders }, meaning)
+        string name, Func<HttpRoute, IReadOnlyDictionary<string, string>> get,
+        Func<HttpRoute, Dictionary<string, string>, HttpRoute> set) =>
+        new(name, new(SettingShape.Pairs, "a mapping or NAME=value items") { Explain = (_, _) => RouteValidation.TooManyHeaders })
         {
             IsOpen = true,
             Set = (route, key, text) => key[(name.Length + 1)..] is var header && get(route).Count <= RouteValidation.MaxHeaders

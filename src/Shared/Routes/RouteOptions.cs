@@ -8,7 +8,7 @@ public static class RouteOptions
 {
     /// <summary>The keys that stand directly below a route.</summary>
     public static IReadOnlyList<string> Keys { get; } =
-        [.. RouteKeys.Table.Keys.Where(key => key is { Parent: "", Meaning: not null }).Select(key => key.Name)];
+        [.. RouteKeys.Table.Keys.Where(key => key is { Parent: "", IsReadOnly: false }).Select(key => key.Name)];
 
     /// <summary>The options that the short form <c>[http://|https://]HOST[/PATH]</c> stands for.</summary>
     public static IReadOnlyList<KeyValuePair<string, string>> Expand(string text)
@@ -55,7 +55,7 @@ public static class RouteOptions
     private static string Unknown(string key) =>
         key == "redirect_regex" ? $"'{key}' needs the options {key}.pattern and {key}.to"
         : Keys.Contains(key) ? $"'{key}' needs the name of a header, as in {key}.X-Name"
-        : Spelling.Nearest(key, RouteKeys.Table.Keys.Where(known => known.Meaning is not null).Select(known => known.Name)) is { } near
+        : Spelling.Nearest(key, RouteKeys.Table.Keys.Where(known => !known.IsReadOnly).Select(known => known.Name)) is { } near
             ? $"a route has no option '{key}': did you mean '{near}'?"
             : $"a route has no option '{key}': use {string.Join(", ", Keys)}";
 

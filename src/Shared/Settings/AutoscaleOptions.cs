@@ -40,7 +40,7 @@ public static class AutoscaleOptions
 
     public static ServiceSetting<AutoscaleConfig> Table { get; } = new(
     [
-        Key.Mapping("autoscale", "[scales the replicas with the load](autoscaling.md)"),
+        Key.Mapping("autoscale"),
         Key.Create("autoscale.min", SettingSyntax.Count(0), c => Saturate(c.Min), (c, v) => c with { Min = (ulong?)v },
             "the minimum number of replicas; 1 by default. "
             + "With 0, the service stops until a request, its metric or its schedule needs it."),
@@ -55,7 +55,7 @@ public static class AutoscaleOptions
                 with { IsRemovable = true },
         Key.Create("autoscale.requests", Rate, c => c.Requests, (c, v) => c with { Requests = v },
             "the target requests per second for each replica, through the service's routes") with { IsRemovable = true },
-        Key.Mapping("autoscale.metric", "[scales by a number that a command prints](autoscaling.md#scale-by-a-queue)"),
+        Key.Mapping("autoscale.metric"),
         Key.Create("autoscale.metric.service", SettingSyntax.Text(), c => c.Metric?.Service, (c, v) => With(c, m => m with { Service = v }),
             "the service of the stack in whose task the metric's command runs; by default this service") with { IsRemovable = true },
         Key.Create("autoscale.metric.command", Command, c => c.Metric?.Command,
@@ -65,10 +65,10 @@ public static class AutoscaleOptions
             "the part of the metric's number for each replica"),
         Key.Create("autoscale.schedule", Windows, c => c.Schedule, (c, v) => c with { Schedule = v is [] ? null : v },
             "the times with a higher minimum, each with `from`, `to` and `min`") with { IsRemovable = true },
-        new("autoscale.schedule.from", ScheduleOptions.Cron, "the times at which [the window](autoscaling.md#scale-by-the-clock) opens"),
-        new("autoscale.schedule.to", ScheduleOptions.Cron, "the times at which it closes; both are five cron fields"),
-        new("autoscale.schedule.min", SettingSyntax.Count(1), "the minimum number of replicas while it is open"),
-        new("autoscale.schedule.zone", ScheduleOptions.Zone, "its time zone, such as `Europe/Berlin`; UTC by default"),
+        new("autoscale.schedule.from", ScheduleOptions.Cron),
+        new("autoscale.schedule.to", ScheduleOptions.Cron),
+        new("autoscale.schedule.min", SettingSyntax.Count(1)),
+        new("autoscale.schedule.zone", ScheduleOptions.Zone),
         Key.Create("autoscale.cooldown", Time(1), c => c.Cooldown, (c, v) => c with { Cooldown = v },
             "how long the load must stay lower before replicas are removed; 2 minutes by default"),
         Key.Create("autoscale.warmup", Time(0), c => c.Warmup, (c, v) => c with { Warmup = v },

@@ -29,7 +29,7 @@ public static class CanaryOptions
 
     public static ServiceSetting<CanaryConfig> Table { get; } = new(
     [
-        Key.Mapping("canary", "rolls a new version out to [some replicas first](deploys.md#canary)"),
+        Key.Mapping("canary"),
         Key.Create("canary.replicas", Replicas, c => c.Replicas, (c, v) => c with { Replicas = v ?? 1 },
             "the number of tasks that get a new version before the others; 1 by default"),
         Key.Create("canary.for", SettingSyntax.Duration("a duration of up to 365 days, such as 90s or 5m", time => time <= MaxTime),

@@ -17,7 +17,7 @@ public static class ReadinessLabels
 
     public static ServiceSetting<HealthConfig> Table { get; } = new(
     [
-        Key.Mapping("readiness", "a check that [stops traffic to a task](stateful-services.md#readiness) without killing it"),
+        Key.Mapping("readiness"),
         Key.Create("readiness.test", Test, null, (c, v) => c with { Test = v! },
             "the command that must succeed for a task to get traffic") with { IsRequired = true, Flag = "readiness-cmd" },
         Key.Create("readiness.interval", Time, null, (c, v) => c with { Interval = v ?? default },

@@ -32,8 +32,7 @@ public static class ScheduleOptions
     public static ServiceSetting<JobSchedule> Table { get; } = new(
     [
         // Without its schedule the job would run at once, so a variable that is not set must not remove it.
-        Key.TextOrMapping("schedule", "the [times at which a job runs](jobs.md), such as `\"30 2 * * *\"`")
-            with { IfEmpty = "write times such as \"30 2 * * *\", or leave the key out" },
+        Key.TextOrMapping("schedule") with { IfEmpty = "write times such as \"30 2 * * *\", or leave the key out" },
         Key.Create("schedule.cron", Cron, s => s.Cron, (s, v) => s with { Cron = v! },
             "the times at which the job runs: five fields (minute, hour, day, month, weekday), or a name such as `@daily`")
             with { IsRequired = true, Flag = "schedule" },

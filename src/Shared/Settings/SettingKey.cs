@@ -1,9 +1,8 @@
 namespace Orchestrator.Shared.Settings;
 
-/// <summary>One key below <c>x-orch</c>: all that stack files, labels, flags, the validation and the reference know of it.</summary>
+/// <summary>One key below <c>x-orch</c>: all that stack files, labels, flags and the validation know of it.</summary>
 /// <param name="Name">A dot joins nested keys, as in <c>canary.max_errors</c>. The label and the flag are made from it.</param>
-/// <param name="Meaning">For the reference, in Markdown, and for a flag's help. Null: the key is shown, and cannot be set.</param>
-public abstract record SettingKey(string Name, SettingSyntax Syntax, string? Meaning)
+public abstract record SettingKey(string Name, SettingSyntax Syntax)
 {
     /// <summary>The name of the mapping that has the key; empty at the top.</summary>
     public string Parent { get; } = Name[..Math.Max(0, Name.LastIndexOf('.'))];
@@ -20,6 +19,12 @@ public abstract record SettingKey(string Name, SettingSyntax Syntax, string? Mea
 
     /// <summary>Its flag, without the dashes in front.</summary>
     public string Flag { get => field ?? Name.Replace('.', '-').Replace('_', '-'); init; }
+
+    /// <summary>The help of its flag; null if it has no flag.</summary>
+    public string? Help { get; init; }
+
+    /// <summary>It is shown, and cannot be set.</summary>
+    public bool IsReadOnly { get; init; }
 
     /// <summary>Its mapping needs it. The short form of that mapping is the value of this key.</summary>
     public bool IsRequired { get; init; }
@@ -41,7 +46,7 @@ public abstract record SettingKey(string Name, SettingSyntax Syntax, string? Mea
 }
 
 /// <summary>A key with its place in a <typeparamref name="T"/>.</summary>
-public sealed record SettingKey<T>(string Name, SettingSyntax Syntax, string? Meaning) : SettingKey(Name, Syntax, Meaning)
+public sealed record SettingKey<T>(string Name, SettingSyntax Syntax) : SettingKey(Name, Syntax)
     where T : class
 {
     /// <summary>Takes the key as it was written, and its text. Null if the text has no value.</summary>
@@ -55,16 +60,16 @@ public sealed record SettingKey<T>(string Name, SettingSyntax Syntax, string? Me
     /// <summary>The row of a key with one value.</summary>
     /// <param name="get">Null for a key that is stored as its text.</param>
     internal static SettingKey<T> Create<TValue>(
-        string name, SettingSyntax<TValue> syntax, Func<T, TValue>? get, Func<T, TValue, T?> set, string meaning) =>
-        new(name, syntax, meaning)
+        string name, SettingSyntax<TValue> syntax, Func<T, TValue>? get, Func<T, TValue, T?> set, string? help = null) =>
+        new(name, syntax)
         {
+            Help = help,
             Set = (owner, _, text) => syntax.Parse(text) is { } value ? set(owner, value) : null,
             List = get is null ? null : owner => get(owner) is { } value && syntax.Format(value) is { } text ? [new(name, text)] : [],
             Remove = owner => set(owner, default!)!,
         };
 
-    internal static SettingKey<T> Mapping(string name, string meaning) => new(name, new(SettingShape.Mapping, "a mapping"), meaning);
+    internal static SettingKey<T> Mapping(string name) => new(name, new(SettingShape.Mapping, "a mapping"));
 
-    internal static SettingKey<T> TextOrMapping(string name, string meaning) =>
-        new(name, new(SettingShape.TextOrMapping, "a string or a mapping"), meaning);
+    internal static SettingKey<T> TextOrMapping(string name) => new(name, new(SettingShape.TextOrMapping, "a string or a mapping"));
 }

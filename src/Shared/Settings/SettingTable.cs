@@ -15,7 +15,7 @@ public class SettingTable<T>
             byName.Add(main.Parent, main);
     }
 
-    /// <summary>In the order in which they are written and documented. A mapping stands before its keys.</summary>
+    /// <summary>In the order in which they are written. A mapping stands before its keys.</summary>
     public IReadOnlyList<SettingKey<T>> Keys { get; }
 
     public bool HasShortForm(string mapping) => Keys.Any(key => key.Name == mapping && key.Syntax.Shape == SettingShape.TextOrMapping);

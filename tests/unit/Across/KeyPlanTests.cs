@@ -25,10 +25,20 @@ public sealed partial class KeyPlanTests
         configs: {a: {content: a}, b: {content: b}}
         """;
 
+    /// <summary>The code that reads these mappings also reads another one, which has the samples.</summary>
+    private static readonly string[] Twins =
+    [
+        "x-orch.volumes", "services.NAME.gpus", "services.NAME.volumes[].x-orch", "services.NAME.blkio_config.device_write_bps",
+        "services.NAME.blkio_config.device_read_iops", "services.NAME.blkio_config.device_write_iops",
+    ];
+
     [Fact]
-    public void Every_key_has_samples_or_stays_in_the_client() => Assert.Equal("", string.Join(' ', StackKeyPage.ListLeaves().Where(path =>
-        !KeyCase.All.ContainsKey(path) && !KeyCase.ClientKeys.Exists(key => Regex.IsMatch(
-            path, $@"^{Regex.Escape(key)}($|\.|\[)", RegexOptions.None, Regex.InfiniteMatchTimeout)))));
+    public void Every_key_has_samples_or_stays_in_the_client() => Assert.Equal("", string.Join(' ',
+        from key in StackKeyProbe.All
+        where key is { Support: KeySupport.Accepted, HasKeys: false } && !KeyCase.All.ContainsKey(key.Path)
+        where !KeyCase.ClientKeys.Concat(Twins).Any(other => Regex.IsMatch(
+            key.Path, $@"^{Regex.Escape(other)}($|\.|\[)", RegexOptions.None, Regex.InfiniteMatchTimeout))
+        select key.Path));
 
     [Fact]
     public async Task Adding_changing_and_removing_a_key_gives_a_line_of_the_plan_and_a_decision_for_a_deployer()

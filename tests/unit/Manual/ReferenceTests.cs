@@ -29,12 +29,6 @@ public sealed class ReferenceTests
     }
 
     [Fact]
-    public void The_page_of_stack_keys_is_up_to_date() => AssertUpToDate("stack-file.md", StackKeyPage.Build());
-
-    [Fact]
-    public void The_page_of_differences_from_Compose_is_up_to_date() => AssertUpToDate("compose-differences.md", DifferencePage.Build());
-
-    [Fact]
     public void The_page_of_daemon_settings_is_up_to_date() => AssertUpToDate("daemon.md", DaemonPage.Build());
 
     [Fact]

@@ -5,60 +5,81 @@ using System.Reflection.PortableExecutable;
 using System.Text;
 using System.Text.RegularExpressions;
 using Orchestrator.Cli.Compose;
+using Orchestrator.Cli.Compose.Parsing;
 using Orchestrator.Cli.Compose.Syntax;
+using Orchestrator.Shared.Compose;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Tests.Unit.Manual;
 
-/// <summary>
-/// Finds the keys of stack files and their values. The parser has no table of them, so this gives it small files and reads its errors.
-/// </summary>
-/// <remarks>In a path such as <c>services.NAME.ports[].target</c>, <c>[]</c> is an item of a list. The top level is "".</remarks>
+internal enum KeySupport
+{
+    Accepted,
+
+    /// <summary>With a warning.</summary>
+    Ignored,
+    Refused,
+}
+
+/// <param name="Path">In a path such as <c>services.NAME.ports[].target</c>, <c>[]</c> is an item of a list.</param>
+/// <param name="HasKeys">Its value has fixed keys of its own.</param>
+internal sealed record StackKey(string Path, KeySupport Support, bool HasKeys);
+
+/// <summary>Finds the keys of stack files. The parser has no table of them, so this gives it small files and reads its messages.</summary>
 internal static partial class StackKeyProbe
 {
-    /// <summary>Every key that the parser knows is a string literal of one of these assemblies, or has a row in a table.</summary>
+    /// <summary>Every key that the parser knows is a string literal of these assemblies, or a part of one between dots.</summary>
     private static readonly string[] Candidates =
     [
-        .. Literals(typeof(ComposeReader).Assembly).Union(Literals(typeof(Problem).Assembly), StringComparer.Ordinal)
-            .Union(StackKeyPage.Tables.Values.SelectMany(keys => keys).Select(key => key.Leaf), StringComparer.Ordinal)
-            .Where(literal => KeyName().IsMatch(literal)).Order(StringComparer.Ordinal),
+        .. Literals(typeof(ComposeReader).Assembly).Concat(Literals(typeof(Problem).Assembly)).SelectMany(literal => literal.Split('.'))
+            .Where(word => KeyName().IsMatch(word)).Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal),
     ];
 
-    /// <summary>Each type of key refuses at least one of these.</summary>
-    private static readonly string[] WrongValues = ["\"?\"", "{}", "[[]]"];
+    /// <summary>No key that begins with <c>x-</c> is reported as unknown, so these show only by the keys inside them.</summary>
+    private static readonly string[] Extensions = [ComposeNames.Extension, ClusterSpecParser.Key];
 
+    /// <summary>The parser ignores a wrong value of these keys, so they need a right one.</summary>
+    private static readonly Dictionary<string, string> Values = new(StringComparer.Ordinal)
+    {
+        ["network_mode"] = "host", ["ipc"] = "host", ["pid"] = "host", ["uts"] = "host", ["cgroup"] = "host", ["cgroupns_mode"] = "host",
+    };
+
+    internal static IReadOnlyList<StackKey> All { get; } = [.. ListBelow("")];
+
+    /// <param name="path">That of the top level is "".</param>
     internal static string Join(string path, string key) => path.Length == 0 ? key : $"{path}.{key}";
 
-    /// <summary>The keys of the mapping at the path, except those that begin with <c>x-</c>: no such key is reported as unknown.</summary>
-    internal static IEnumerable<string> Keys(string path) => Candidates.Chunk(ProblemList.MaxProblems / 2).SelectMany(chunk =>
-        chunk.Except(UnknownKeys(path, chunk), StringComparer.Ordinal));
+    private static List<StackKey> ListBelow(string mapping)
+    {
+        if (!UnknownKeys(mapping, ["nonsense"]).Contains("nonsense", StringComparer.Ordinal))
+            return [];
+        var names = Candidates.Chunk(ProblemList.MaxProblems / 2)
+            .SelectMany(chunk => chunk.Except(UnknownKeys(mapping, chunk), StringComparer.Ordinal)).ToList();
+        var keys = new List<StackKey>();
+        foreach (var name in names.Count == 0 ? [] : names.Concat(Extensions))
+        {
+            var path = Join(mapping, name);
+            List<StackKey> inner = [.. ListBelow(path), .. ListBelow($"{path}[]"), .. ListBelow($"{path}.NAME")];
+            if (inner.Count > 0 || !Extensions.Contains(name, StringComparer.Ordinal))
+                keys.AddRange([new(path, FindSupport(path, Values.GetValueOrDefault(name, "\"?\"")), inner.Count > 0), .. inner]);
+        }
 
-    /// <summary>Whether the parser expects a mapping with fixed keys at the path.</summary>
-    internal static bool HasKeys(string path) => UnknownKeys(path, ["nonsense"]).Contains("nonsense", StringComparer.Ordinal);
+        return keys;
+    }
 
-    /// <summary>The value that the key expects, in the words of the parser's error. Empty if it has no error for the key.</summary>
-    internal static string Form(string path) =>
-        WrongValues.SelectMany(value => Errors(path, value)).Select(error => Expectation().Match(error))
-            .FirstOrDefault(match => match.Success)?.Groups["form"].Value ?? "";
-
-    /// <summary>The reason for which the key is refused; null if it is not.</summary>
-    internal static string? Refusal(string path) =>
-        Errors(path, WrongValues[0]).FirstOrDefault(error => error.StartsWith(" does not work", StringComparison.Ordinal))?.Trim();
-
-    internal static bool IsIgnoredWithWarning(string path) =>
-        Read(path, WrongValues[0]).Warnings.Any(warning => warning.StartsWith("Ignoring", StringComparison.Ordinal));
+    private static KeySupport FindSupport(string path, string value)
+    {
+        var (result, subject) = (Read(path, value), path.Replace("[]", "", StringComparison.Ordinal));
+        if (result.Problems.Any(problem => problem.Message.StartsWith($"{subject} does not work", StringComparison.Ordinal)))
+            return KeySupport.Refused;
+        var isIgnored = result.Warnings.Any(warning => warning.StartsWith("Ignoring unsupported", StringComparison.Ordinal)
+            || warning.Contains($" {subject} is ignored", StringComparison.Ordinal));
+        return isIgnored ? KeySupport.Ignored : KeySupport.Accepted;
+    }
 
     private static IEnumerable<string> UnknownKeys(string path, string[] keys) =>
         Read(path, $"{{{string.Join(", ", keys.Select(key => $"\"{key}\": null"))}}}").Problems
             .Select(problem => UnknownKey().Match(problem.Message).Groups["key"].Value);
-
-    /// <summary>The messages about the key, without the path with which they begin.</summary>
-    private static IEnumerable<string> Errors(string path, string value)
-    {
-        var subject = path.Replace("[]", "", StringComparison.Ordinal);
-        return Read(path, value).Problems.Where(problem => problem.Message.StartsWith(subject, StringComparison.Ordinal))
-            .Select(problem => problem.Message[subject.Length..]);
-    }
 
     private static ComposeResult Read(string path, string value)
     {
@@ -82,8 +103,4 @@ internal static partial class StackKeyProbe
 
     [GeneratedRegex("^unknown key '(?<key>[^']+)'", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex UnknownKey();
-
-    [GeneratedRegex(@"^( must be (an? )?(?<form>.+?), not |: '\?' is not an? (?<form>duration|amount of memory|number of CPUs))",
-        RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
-    private static partial Regex Expectation();
 }

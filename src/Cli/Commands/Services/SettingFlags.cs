@@ -28,7 +28,7 @@ internal sealed class SettingFlags<T>
             var removal = key.IsRemovable ? $" ({None} removes it)"
                 : off is not null && key == keys[0] ? $" ({off} = no {table.Name})"
                 : "";
-            var help = char.ToUpperInvariant(key.Meaning![0]) + key.Meaning[1..].Replace('`', '"').TrimEnd('.') + removal;
+            var help = char.ToUpperInvariant(key.Help![0]) + key.Help[1..].Replace('`', '"').TrimEnd('.') + removal;
             return Flags.Text($"--{key.Flag}", help, key.Syntax.Placeholder);
         });
     }

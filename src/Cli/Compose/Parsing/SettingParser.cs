@@ -36,7 +36,7 @@ internal static class SettingParser
     internal static List<ComposeSetting> Read(MapReader map, IReadOnlyList<SettingKey> keys, SettingKey? parent = null)
     {
         var found = new List<ComposeSetting>();
-        foreach (var key in keys.Where(key => key.Parent == (parent?.Name ?? "") && key.Meaning is not null))
+        foreach (var key in keys.Where(key => key.Parent == (parent?.Name ?? "") && !key.IsReadOnly))
         {
             var (subject, before) = ($"{map.Subject}.{key.Leaf}", found.Count);
             var name = key.IsRequired && parent?.Syntax.Shape is SettingShape.TextOrMapping or SettingShape.Command
