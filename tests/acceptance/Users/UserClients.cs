@@ -47,7 +47,7 @@ internal sealed record UserClients(CommandRunner Outside, CommandRunner Admin, s
 
     internal Task<string> ReadEverythingAsync(string token, params string[] names)
     {
-        var routes = Directory.EnumerateFiles(Checkout.At("docs"), "permissions.md", SearchOption.AllDirectories).SelectMany(File.ReadLines)
+        var routes = File.ReadLines(Checkout.At("tests/unit/Daemon/Users/permissions.md"))
             .Where(line => line.StartsWith("- `GET /", StringComparison.Ordinal)).Select(line => line.Split('`')[1][4..].Split('/'))
             .ToList();
         Assert.NotEmpty(routes);

@@ -24,7 +24,8 @@ internal sealed class CommandPages
     internal static Dictionary<string, string> BuildSite()
     {
         var site = new CommandPages();
-        var index = site.DescribeAll((name, path) => $"[`{name}`](commands/{Locate($"{Program} {path}")})");
+        var index = site.DescribeAll((name, path) => $"[`{name}`](commands/{Locate($"{Program} {path}")})")
+            + "## Flags before the command\n\n" + FlagTable(ListFlags(site.root));
         return Visible(site.root).Where(command => site.FindFullForm(command) is null)
             .Select(command => (Path: $"commands/{command.Name}.md", Text: site.BuildPage(command)))
             .Append((Path: "commands.md", Text: index)).ToDictionary(page => page.Path, page => page.Text, StringComparer.Ordinal);
@@ -50,18 +51,24 @@ internal sealed class CommandPages
     /// <param name="mention">Gets a text and the words of the command that it stands for.</param>
     private string DescribeAll(Func<string, string, string> mention)
     {
+        var commands = Visible(root).Select(command => (Command: command, FullForm: FindFullForm(command))).ToList();
+        var shortForms = commands.Where(entry => entry.FullForm is not null)
+            .GroupBy(entry => entry.FullForm!.Split(' ')[0], entry => mention(entry.Command.Name, entry.FullForm!), StringComparer.Ordinal)
+            .Select(parent => new[] { $"`{parent.Key}`", string.Join(", ", parent) });
         return Markdown.Title("Commands")
             + "`orch COMMAND --help` shows a command's flags and examples. So do its manual page, such as `man orch-stack-deploy`, and\n"
-            + "the manual's site.\n\n"
-            + Markdown.Table(["command", "what it does", "subcommands"], Visible(root).Select(Row))
-            + "## Flags before the command\n\n" + FlagTable(ListFlags(root));
+            + "the manual's site. `orch --help` shows the flags that choose the cluster, such as `--context`.\n\n"
+            + Markdown.Table(
+                ["command", "what it does", "subcommands"],
+                commands.Where(entry => entry.FullForm is null).Select(entry => Row(entry.Command)))
+            + "## Short forms\n\nAs in Docker, some subcommands also work as a first word: `orch ps` is `orch container ls`.\n\n"
+            + Markdown.Table(["command", "short forms of its subcommands"], shortForms);
 
-        string[] Row(Command command) => FindFullForm(command) is { } full
-            ? [$"`{command.Name}`", $"short for {mention(full, full)}", ""]
-            : [
-                mention(command.Name, command.Name), Markdown.Escape(command.Description),
-                string.Join(", ", Visible(command).Select(child => mention(child.Name, $"{command.Name} {child.Name}"))),
-            ];
+        string[] Row(Command command) =>
+        [
+            mention(command.Name, command.Name), Markdown.Escape(command.Description),
+            string.Join(", ", Visible(command).Select(child => mention(child.Name, $"{command.Name} {child.Name}"))),
+        ];
     }
 
     /// <summary>The command of a group for which a first word is short, as <c>ps</c> is for <c>container ls</c>.</summary>

@@ -3,56 +3,47 @@ using Orchestrator.Daemon.Settings;
 
 namespace Orchestrator.Tests.Unit.Manual;
 
-/// <summary>The reference of <c>daemon.json</c>, from the tables by which the daemon reads that file.</summary>
+/// <summary>The second half of the daemon's page, from the tables by which the daemon reads <c>daemon.json</c>.</summary>
 internal static class DaemonPage
 {
-    internal static string Build()
+    private const string Marker = $"<!-- The rest of this page is written by: {ReferenceTests.WriteCommand} -->\n";
+
+    /// <param name="page">The present page. Its text before the marker is kept.</param>
+    internal static string Build(string page)
     {
-        var dockers = IgnoredDockerSettings.Names.Order(StringComparer.Ordinal).Select(name => IgnoredDockerSettings.Find(name)!)
-            .ToLookup(key => key.IsSecuritySetting is not null);
-        return Markdown.Title("daemon.json") + """
-            These are the settings of the daemon's configuration file, `/etc/orch/daemon.json`. Each key has an equivalent flag of
-            `orch daemon`, which overrides the file. A dot in a key means a nested object: `proxies.no-proxy` is
-            `{"proxies": {"no-proxy": "…"}}`. Keys with "yes" under *reload* take effect with `systemctl reload orch`. All other keys need
-            a restart of the daemon. [Operations](operations.md#configure-a-daemon) has the steps.
+        Assert.Contains(Marker, page, StringComparison.Ordinal);
+        var dockers = IgnoredDockerSettings.Names.Order(StringComparer.Ordinal)
+            .ToLookup(name => IgnoredDockerSettings.Find(name)!.IsSecuritySetting is not null);
+        return page[..page.IndexOf(Marker, StringComparison.Ordinal)] + Marker + """
+
+            ## All settings
+
+            A dot in a key means a nested object: `proxies.no-proxy` is `{"proxies": {"no-proxy": "…"}}`. A duration is a string such as
+            `"1h30m"`. Keys marked (reload) need no restart. Each key also has a flag of `orch daemon`, which overrides the file.
 
 
             """
             + Markdown.Table(
-                ["key", "value", "flag", "reload", "meaning"],
-                DaemonSettings.All.OrderBy(setting => setting.Key, StringComparer.Ordinal).Select(Row))
-            + """
-            ## Docker's keys that can prevent the start
-
-            The daemon refuses to start if one of these keys enables a security feature that orch does not have. Other values are ignored.
-
-
-            """
-            + DockerTable(dockers[true])
-            + """
-            ## Docker's keys without effect
-
-            The daemon ignores these keys. It logs each one that is set, unless the value matches what orch does anyway.
-
-
-            """
-            + DockerTable(dockers[false]);
+                ["key", "value", "meaning"], DaemonSettings.All.OrderBy(setting => setting.Key, StringComparer.Ordinal).Select(Row))
+            + "## Docker's other keys\n\nThe daemon's log gives the reason for each key that it refuses or ignores.\n\n"
+            + Markdown.Table(
+                ["the daemon", "keys"],
+                [
+                    ["does not start if the value asks for a protection that orch lacks", Markdown.CodeList(dockers[true])],
+                    ["ignores them", Markdown.CodeList(dockers[false])],
+                ]);
     }
 
     private static string[] Row(DaemonSetting setting) =>
-        [$"`{setting.Key}`", Form(setting.Kind), $"`{setting.Flag}`", setting.IsLive ? "yes" : "", Markdown.Escape(setting.Help)];
-
-    private static string DockerTable(IEnumerable<DockerKey> keys) => Markdown.Table(
-        ["key", "accepted silently", "reason"],
-        keys.Select(key => new[] { $"`{key.Name}`", Markdown.CodeList(key.Defaults), Markdown.Escape(key.Reason) }));
+        [$"`{setting.Key}`{(setting.IsLive ? " (reload)" : "")}", Form(setting.Kind), Markdown.Escape(setting.Help)];
 
     private static string Form(SettingKind kind) => kind switch
     {
         SettingKind.Text => "string",
-        SettingKind.Switch => "`true`, `false`",
-        SettingKind.Integer => "whole number",
-        SettingKind.Duration => "`\"1h30m\"`",
-        SettingKind.List => "list of strings",
+        SettingKind.Switch => "boolean",
+        SettingKind.Integer => "integer",
+        SettingKind.Duration => "duration",
+        SettingKind.List => "list",
         SettingKind.Pairs => "`{\"KEY\": \"VALUE\"}`",
         SettingKind.Pools => "`[{\"base\": \"10.0.0.0/8\", \"size\": 24}]`",
         SettingKind.Ulimits => "`{\"nofile\": {\"Soft\": 1024, \"Hard\": 2048}}`",

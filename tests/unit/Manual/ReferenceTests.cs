@@ -1,6 +1,6 @@
 namespace Orchestrator.Tests.Unit.Manual;
 
-/// <summary>The pages in <c>docs/reference</c> are generated from the code, and checked in.</summary>
+/// <summary>These pages in <c>docs/reference</c> are generated from the code, and checked in.</summary>
 public sealed class ReferenceTests
 {
     internal const string WriteCommand = "ORCH_REFERENCE=write ./test unit '*.ReferenceTests'";
@@ -29,13 +29,8 @@ public sealed class ReferenceTests
     }
 
     [Fact]
-    public void The_page_of_stack_keys_is_up_to_date() => AssertUpToDate("stack-file.md", StackKeyPage.Build());
-
-    [Fact]
-    public void The_page_of_differences_from_Compose_is_up_to_date() => AssertUpToDate("compose-differences.md", DifferencePage.Build());
-
-    [Fact]
-    public void The_page_of_daemon_settings_is_up_to_date() => AssertUpToDate("daemon.md", DaemonPage.Build());
+    public void The_page_of_daemon_settings_is_up_to_date() =>
+        AssertUpToDate("daemon.md", DaemonPage.Build(File.ReadAllText(Path.Combine(Root, "daemon.md"))));
 
     [Fact]
     public void The_page_of_problems_is_up_to_date() => AssertUpToDate("problems.md", ProblemPage.Build());

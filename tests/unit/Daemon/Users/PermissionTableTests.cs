@@ -8,12 +8,14 @@ namespace Orchestrator.Tests.Unit.Daemon.Users;
 
 public sealed class PermissionTableTests
 {
-    private const string Page = "docs/reference/permissions.md";
+    /// <summary>The acceptance tests read it too, to call every route that reads.</summary>
+    private const string Golden = "tests/unit/Daemon/Users/permissions.md";
+
     private const string Head = "| permission | viewer | deployer | admin |\n| --- | --- | --- | --- |\n";
 
     /// <summary>Each cell is the router's response to a call of that role. <c>ORCH_REFERENCE=write</c> writes the table.</summary>
     [Fact]
-    public async Task The_page_has_every_route_against_every_role()
+    public async Task The_golden_file_has_every_route_against_every_role()
     {
         var (rows, lists) = (new List<string>(), new List<string>());
         var routes = RouteList.All().OrderBy(Path, StringComparer.Ordinal).ThenBy(route => route.Method, StringComparer.Ordinal);
@@ -26,12 +28,12 @@ public sealed class PermissionTableTests
             lists.Add($"\n## {group.Key}\n\n{string.Concat(group.Select(route => $"- `{route.Method} {Path(route)}`\n"))}");
         }
 
-        var page = await File.ReadAllTextAsync(Checkout.At(Page), TestContext.Current.CancellationToken);
-        var expected = page[..page.IndexOf(Head, StringComparison.Ordinal)] + Head + string.Concat(rows.Concat(lists));
+        var golden = await File.ReadAllTextAsync(Checkout.At(Golden), TestContext.Current.CancellationToken);
+        var expected = golden[..golden.IndexOf(Head, StringComparison.Ordinal)] + Head + string.Concat(rows.Concat(lists));
         if (Environment.GetEnvironmentVariable("ORCH_REFERENCE") == "write")
-            await File.WriteAllTextAsync(Checkout.At(Page), expected, TestContext.Current.CancellationToken);
+            await File.WriteAllTextAsync(Checkout.At(Golden), expected, TestContext.Current.CancellationToken);
         else
-            Assert.True(expected == page, $"{Page} is not current: run ORCH_REFERENCE=write ./test unit '*PermissionTableTests'");
+            Assert.True(expected == golden, $"{Golden} is not current: run ORCH_REFERENCE=write ./test unit '*PermissionTableTests'");
     }
 
     [Fact]
