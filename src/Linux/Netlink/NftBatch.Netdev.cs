@@ -4,6 +4,7 @@ namespace Orchestrator.Linux.Netlink;
 public enum NftDataType : uint
 {
     Ipv4Address = 7,
+    Ipv6Address = 8,
     Mac = 9,
 
     /// <summary>In host byte order.</summary>
@@ -52,8 +53,11 @@ public sealed partial class NftBatch
         batch.Attribute(13, [1, 4, value == NftDataType.LinkIndex ? (byte)1 : (byte)2, 0, 0, 0]);
         batch.End();
 
-        static uint Length(NftDataType type) => type == NftDataType.Mac ? 6u : 4u;
+        static uint Length(NftDataType type) => type switch { NftDataType.Mac => 6, NftDataType.Ipv6Address => 16, _ => 4 };
     }
+
+    /// <summary>A map from address to address.</summary>
+    public void AddRewriteMap(string name) => AddDataMap(name, (NftDataType)TypeOf(Addresses), (NftDataType)TypeOf(Addresses));
 
     /// <summary>A set of any key, for <see cref="NftKeyExpressions"/>.</summary>
     public void AddSet(NftKeySet set)

@@ -199,6 +199,14 @@ public readonly partial struct NftExpressions(NetlinkBatch batch, AddressFamily 
         WithFamily(address.AddressFamily).DestinationNat(port);
     }
 
+    /// <summary>Rewrites the destination to the address that the map has for it. See <see cref="NftBatch.AddRewriteMap"/>.</summary>
+    public void RewriteByMap(string map)
+    {
+        LoadDestinationAddress();
+        Lookup(map, Register);
+        DestinationNat(port: null);
+    }
+
     public void RewriteSourceTo(IPAddress address)
     {
         Immediate(Register, address.GetAddressBytes());

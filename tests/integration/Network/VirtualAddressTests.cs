@@ -42,20 +42,46 @@ public sealed class VirtualAddressTests
         await using var world = await WorldAsync();
         var client = await world.ContainerAsync("client", "web");
         string? table = null;
-        (int First, int Count)[] ranges = [(0, 1), (0, 2), (0, 40), (1, 40), (10, 20), (15, 3), (9, 1), (0, 12), (0, 0)];
+        (int First, int Count)[] ranges =
+            [(0, 1), (0, 2), (0, 40), (1, 40), (10, 20), (15, 3), (9, 1), (0, 12), (0, 0), (3, 1), (4, 1), (0, 0), (0, 2)];
         foreach (var (first, count) in ranges)
         {
             IPAddress[] backends = [.. Enumerable.Range(100 + first, count).Select(last => IPAddress.Parse($"10.77.0.{last}"))];
             await LeadToAsync(world, backends);
             var rules = NetworkWorld.In(client.NetnsPath, "nft", "-a", "list", "table", "ip", Table);
             Assert.Equal(table ??= rules.Split('\n')[0], rules.Split('\n')[0]); // a table that is written again has another handle
-            var elements = Regex.Matches(rules, @"(?<position>\d+) : (?<backend>10[.\d]+)", RegexOptions.None, NamespaceClient.Deadline);
+            var elements = Regex.Matches(rules, @"\s(?<position>\d+) : (?<backend>10[.\d]+)", RegexOptions.None, NamespaceClient.Deadline);
+            Assert.Equal(count == 1, rules.Contains($"{Service} : 10.77.0.{100 + first}", StringComparison.Ordinal));
+            Assert.Equal(count > 1, rules.Contains($"chain to-{Service}", StringComparison.Ordinal));
             Assert.Equal(
                 count < 2 ? [] : backends.Select(backend => $"{backend}"), elements.Select(e => e.Groups["backend"].Value).Order());
             Assert.Equal(
                 Enumerable.Range(0, elements.Count).Select(position => $"{position}").Order(),
                 elements.Select(element => element.Groups["position"].Value).Order());
             Assert.Equal(count > 1, rules.Contains($"numgen inc mod {count} map", StringComparison.Ordinal));
+        }
+    }
+
+    [Fact]
+    public async Task No_connection_fails_while_an_address_changes_between_one_backend_and_several()
+    {
+        await using var world = await WorldAsync();
+        var (client, a, b) =
+            (await world.ContainerAsync("client", "web"), await world.ContainerAsync("a", "web"), await world.ContainerAsync("b", "web"));
+        await using var first = await NamespaceServer.StartAsync(a.NetnsPath, 80, "a");
+        await using var second = await NamespaceServer.StartAsync(b.NetnsPath, 80, "b");
+        await LeadAsync(world, a);
+
+        var changes = ChangeAsync();
+        do
+            Assert.Matches("^[ab]", await NamespaceClient.FetchAsync(client.NetnsPath, $"{Service}", 80));
+        while (!changes.IsCompleted);
+        await changes;
+
+        async Task ChangeAsync()
+        {
+            for (var round = 0; round < 100; round++)
+                await LeadAsync(world, round % 2 == 0 ? [a, b] : [a]);
         }
     }
 

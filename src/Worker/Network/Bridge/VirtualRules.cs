@@ -11,16 +11,21 @@ namespace Orchestrator.Worker.Network.Bridge;
 /// host, so that the task sees the client's address and answers directly, on this host or another. A connection keeps its backend when the
 /// rules change.
 /// <code>
-/// output      destination -> chain of the address, which picks a backend from its map and rewrites the destination, or refuses
+/// output      destination -> its only backend, or a chain
+/// to-ADDRESS  picks one of several backends from its map, and rewrites the destination
+/// refuse      for all addresses without a backend
 /// replies     drops the first refusal of a backend, if the address has others. See <see cref="OutlierRules.WriteRefusals"/>.
 ///             Every packet passes it, so it exists only beside such an address
 /// datagrams   records the backends that get UDP or ICMP. See <see cref="TakeWithDatagrams"/>
 /// </code>
+/// Every container has every address of its networks. So the usual address, with one backend, costs one element of a map and no chain.
 /// </summary>
 internal static class VirtualRules
 {
     internal const string Table = "orch-services";
     private const string Addresses = "addresses";
+    private const string SoleBackends = "sole-backends";
+    private const string Refuse = "refuse";
     private const string Shared = "shared";
     private const string Datagrams = "datagrams";
     private const string Replies = "replies";
@@ -54,9 +59,7 @@ internal static class VirtualRules
         if (!desired.IsEmpty)
         {
             batch.AddTable();
-            batch.AddAddressMap(Addresses);
-            batch.AddBaseChain("output", "nat", NftHook.Output, -100);
-            batch.AddRule("output", rule => rule.DestinationVerdict(Addresses));
+            WriteOutput(batch);
             Write(batch, new([], [], desired));
             batch.AddAddressSet(Shared);
             batch.AddDynamicAddressPortSet(OutlierRules.Refused, TimeSpan.FromSeconds(30));
@@ -87,6 +90,27 @@ internal static class VirtualRules
             batch.DeleteAddressElement(Datagrams, backend);
         netfilter.Execute(batch.Finish());
         return found;
+    }
+
+    private static void WriteOutput(NftBatch batch)
+    {
+        batch.AddAddressMap(Addresses);
+        batch.AddRewriteMap(SoleBackends);
+        batch.AddBaseChain("output", "nat", NftHook.Output, -100);
+        // Twice: a packet would miss an address that a transaction moves to the other map between its two lookups.
+        for (var pass = 0; pass < 2; pass++)
+        {
+            batch.AddRule("output", rule => rule.RewriteByMap(SoleBackends));
+            batch.AddRule("output", rule => rule.DestinationVerdict(Addresses));
+        }
+
+        batch.AddChain(Refuse);
+        batch.AddRule(Refuse, rule =>
+        {
+            rule.Protocol(NftExpressions.Tcp);
+            rule.Reject(NftExpressions.Tcp);
+        });
+        batch.AddRule(Refuse, rule => rule.Reject(NftExpressions.Udp));
     }
 
     private static void ChangeReplies(NftBatch batch, ImmutableArray<VirtualAddress> actual, ImmutableArray<VirtualAddress> desired)
@@ -129,69 +153,65 @@ internal static class VirtualRules
     private static void Write(NftBatch batch, VirtualRulesPlan plan)
     {
         foreach (var address in plan.Gone)
+            Delete(batch, address);
+        foreach (var (before, after) in plan.Changed)
         {
-            batch.DeleteAddressElement(Addresses, address.Address);
-            batch.FlushChain(Chain(address.Address));
-            batch.DeleteChain(Chain(address.Address));
-            WriteMap(batch, Chain(address.Address), address.Backends, []);
-        }
+            var keepsChain = before.Backends.Length > 1 && after.Backends.Length > 1;
+            if (keepsChain)
+            {
+                batch.FlushChain(Chain(after.Address));
+                WriteBalancing(batch, before.Backends, after);
+                continue;
+            }
 
-        foreach (var (before, address) in plan.Changed)
-        {
-            batch.FlushChain(Chain(address.Address));
-            WriteMap(batch, Chain(address.Address), before.Backends, address.Backends);
-            WriteBackends(batch, address);
+            Delete(batch, before);
+            Add(batch, after);
         }
 
         foreach (var address in plan.Fresh)
+            Add(batch, address);
+    }
+
+    private static void Add(NftBatch batch, VirtualAddress address)
+    {
+        switch (address.Backends)
         {
-            batch.AddChain(Chain(address.Address));
-            WriteMap(batch, Chain(address.Address), [], address.Backends);
-            WriteBackends(batch, address);
-            batch.AddAddressElement(Addresses, address.Address, Chain(address.Address));
+            case []:
+                batch.AddAddressElement(Addresses, address.Address, Refuse);
+                break;
+            case [var backend]:
+                batch.AddDataElement(SoleBackends, address.Address.GetAddressBytes(), backend.GetAddressBytes());
+                break;
+            default:
+                batch.AddChain(Chain(address.Address));
+                batch.AddPositionMap(Chain(address.Address));
+                WriteBalancing(batch, [], address);
+                batch.AddAddressElement(Addresses, address.Address, Chain(address.Address));
+                break;
         }
     }
 
-    /// <summary>An address with several backends has a map with the name of its chain. No rule may use the map during this.</summary>
-    private static void WriteMap(NftBatch batch, string map, ImmutableArray<IPAddress> before, ImmutableArray<IPAddress> after)
+    private static void Delete(NftBatch batch, VirtualAddress address)
     {
-        if (after.Length < 2)
-        {
-            if (before.Length > 1)
-                batch.DeleteDataMap(map);
+        batch.DeleteAddressElement(address.Backends.Length == 1 ? SoleBackends : Addresses, address.Address);
+        if (address.Backends.Length < 2)
             return;
-        }
-
-        if (before.Length < 2)
-        {
-            batch.AddPositionMap(map);
-            before = [];
-        }
-
-        foreach (var position in VirtualRulesPlan.Differing(before, after))
-            batch.DeletePosition(map, position);
-        foreach (var position in VirtualRulesPlan.Differing(after, before))
-            batch.AddPosition(map, position, after[position]);
+        batch.FlushChain(Chain(address.Address));
+        batch.DeleteChain(Chain(address.Address));
+        batch.DeleteDataMap(Chain(address.Address));
     }
 
-    private static void WriteBackends(NftBatch batch, VirtualAddress address)
+    /// <summary>Fills the address's empty chain, and changes its map, which has the chain's name.</summary>
+    private static void WriteBalancing(NftBatch batch, ImmutableArray<IPAddress> before, VirtualAddress address)
     {
-        var chain = Chain(address.Address);
-        if (address.Backends.IsEmpty)
-        {
-            batch.AddRule(chain, rule =>
-            {
-                rule.Protocol(NftExpressions.Tcp);
-                rule.Reject(NftExpressions.Tcp);
-            });
-            batch.AddRule(chain, rule => rule.Reject(NftExpressions.Udp));
-            return;
-        }
-
-        if (address.Backends.Length > 1)
-            batch.AddRule(chain, rule => rule.BalanceTo(chain, mapId: null, address.Backends.Length, port: null));
-        // Also after the balancing rule: a packet that the old rules process while a transaction commits may find its position deleted.
-        batch.AddRule(chain, rule => rule.RewriteTo(address.Backends[0], port: null));
+        var (chain, backends) = (Chain(address.Address), address.Backends);
+        foreach (var position in VirtualRulesPlan.Differing(before, backends))
+            batch.DeletePosition(chain, position);
+        foreach (var position in VirtualRulesPlan.Differing(backends, before))
+            batch.AddPosition(chain, position, backends[position]);
+        batch.AddRule(chain, rule => rule.BalanceTo(chain, mapId: null, backends.Length, port: null));
+        // A packet that the old rules process while a transaction commits may find its position deleted.
+        batch.AddRule(chain, rule => rule.RewriteTo(backends[0], port: null));
     }
 
     private static string Chain(IPAddress address) => $"to-{address}".Replace(':', '-');
