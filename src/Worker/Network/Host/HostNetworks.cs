@@ -89,7 +89,7 @@ internal sealed partial class HostNetworks : INetworks, IAsyncDisposable
         tunnels = new TunnelUpdater(kernel, UseTunnels, () => reconciler.Reconcile(HostChanges.Links), time, log);
         addresses = new ServiceAddresses(state, kernel, lost.ScheduleFlush, log);
         ejected = new EjectedBackends(state, kernel, time, log);
-        publishing = new PublishLoop(PublishAsync);
+        publishing = new PublishLoop(PublishAsync, () => Task.Delay(names.Pause, time));
         changes = new SandboxConnections(state, kernel, store, forwarding);
         var wayOut = new DefaultGateway(state, networks, changes);
         sandboxes = new HostSandboxes(state, kernel, store, forwarding, addresses) { DefaultGateway = wayOut };

@@ -9,12 +9,14 @@ internal sealed class PublishLoop : IAsyncDisposable
 {
     private readonly Channel<Request> requests = Channel.CreateUnbounded<Request>(new() { SingleReader = true });
     private readonly Func<ServiceTable?, Task<ServiceTableResult>> publish;
+    private readonly Func<Task> pause;
     private readonly Task loop;
 
     /// <param name="publish">Applies a table; null: the one in force again, because containers have changed.</param>
-    internal PublishLoop(Func<ServiceTable?, Task<ServiceTableResult>> publish)
+    /// <param name="pause">Lets more requests gather, if some have arrived during a publication.</param>
+    internal PublishLoop(Func<ServiceTable?, Task<ServiceTableResult>> publish, Func<Task> pause)
     {
-        this.publish = publish;
+        (this.publish, this.pause) = (publish, pause);
         loop = RunAsync();
     }
 
@@ -52,6 +54,9 @@ internal sealed class PublishLoop : IAsyncDisposable
             {
                 waiting.ForEach(request => request.Done.SetException(error));
             }
+
+            if (requests.Reader.TryPeek(out _))
+                await pause();
         }
     }
 }

@@ -12,7 +12,7 @@ public sealed class PublishLoopTests
     [Fact]
     public async Task Requests_that_wait_are_answered_by_one_publication_of_the_newest_table()
     {
-        await using var loop = new PublishLoop(PublishAsync);
+        await using var loop = new PublishLoop(PublishAsync, () => Task.CompletedTask);
         var running = loop.PublishAsync(Table(1), default);
         await started.Task;
         Task<ServiceTableResult>[] waiting = [loop.PublishAsync(Table(3), default), loop.PublishAsync(Table(2), default),
@@ -24,10 +24,30 @@ public sealed class PublishLoopTests
     }
 
     [Fact]
+    public async Task Only_a_burst_pauses_and_its_pause_gathers_requests()
+    {
+        var (paused, resumed) = (new TaskCompletionSource(), new TaskCompletionSource());
+        await using var loop = new PublishLoop(PublishAsync, () =>
+        {
+            paused.SetResult(); // throws at a second pause
+            return resumed.Task;
+        });
+        var running = loop.PublishAsync(Table(1), default);
+        await started.Task;
+        var early = loop.PublishAsync(Table(2), default);
+        first.SetResult();
+        await Task.WhenAll(running, paused.Task);
+        var late = loop.PublishAsync(Table(3), default);
+        resumed.SetResult();
+        await Task.WhenAll(early, late);
+        Assert.Equal([1, 3], published);
+    }
+
+    [Fact]
     public async Task A_failure_reaches_its_callers_and_the_loop_goes_on()
     {
         first.SetException(new IOException("no shim"));
-        await using var loop = new PublishLoop(PublishAsync);
+        await using var loop = new PublishLoop(PublishAsync, () => Task.CompletedTask);
         Assert.Equal("no shim", (await Assert.ThrowsAsync<IOException>(() => loop.PublishAsync(Table(1), default))).Message);
         Assert.Equal(2UL, (await loop.PublishAsync(Table(2), default)).Version);
     }
@@ -35,7 +55,7 @@ public sealed class PublishLoopTests
     [Fact]
     public async Task Disposal_finishes_what_waits_and_refuses_the_rest()
     {
-        var loop = new PublishLoop(PublishAsync);
+        var loop = new PublishLoop(PublishAsync, () => Task.CompletedTask);
         var running = loop.PublishAsync(Table(1), default);
         var ending = loop.DisposeAsync();
         await Assert.ThrowsAsync<ObjectDisposedException>(() => loop.PublishAsync(null, default));
