@@ -18,7 +18,7 @@ internal static class VolumeBackupCommand
         var init = Flags.Switch("--init", "Recreate a repository that has disappeared, and accept the loss of its snapshots");
         var name = Flags.One("VOLUME|STACK");
         name.Description = "A volume, or a stack for one backup of all its volumes that have a backup setting";
-        return new Command("backup", "Back up a volume now, together with the other volumes of its tasks. These snapshots do not expire")
+        return new Command("backup", "Back up a volume now, together with the other volumes of its tasks")
             .WithAction(shell, [detach, init, name], async (call, stop) =>
         {
             var (all, failures) = (new List<VolumeOverview>(), new List<string>());

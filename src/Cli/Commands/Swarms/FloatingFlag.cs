@@ -16,7 +16,7 @@ internal sealed class FloatingFlag
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
     internal Option<string[]> Option { get; } = Flags.List(
-        "--floating-address", $"Free address on the nodes' LAN that one living node answers (one for IPv4, one for IPv6), or {Off}", "ip");
+        "--floating-address", $"Free address on the nodes' LAN that moves between them (one for IPv4, one for IPv6), or {Off}", "ip");
 
     internal SwarmSpec Apply(Invocation call, SwarmSpec spec) =>
         call.Has(Option) ? spec with { Floating = new() { Addresses = Read(call) } } : spec;

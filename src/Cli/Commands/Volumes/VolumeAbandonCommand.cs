@@ -14,7 +14,7 @@ internal static class VolumeAbandonCommand
     {
         var force = Flags.Switch("--force", "Do not prompt for confirmation", "-f");
         var name = Flags.One("VOLUME");
-        return new Command("abandon", "Discard the data of a volume whose node is lost, so that its tasks start with an empty volume")
+        return new Command("abandon", "Give up the data of a volume whose node is lost, so that its tasks start with an empty volume")
             .WithAction(shell, [force, name], async (call, stop) =>
         {
             var path = VolumeQueries.PathOf(call.Get(name));
