@@ -1,12 +1,13 @@
 # A workflow for GitHub Actions that deploys compose.yml and compose.orch.yml at every push to main. Copy it to .github/workflows.
 # Images with "build" are built by the cluster, so the workflow needs neither Docker nor a registry.
 #
-# Create a user that may deploy only this stack, and open port 2378 of the managers (docs/reference/users.md):
+# Create a user that may deploy only this stack, and open port 2378 of the managers (docs/guide/ci.md):
 #
 #     orch user create ci --role deployer --stack shop --address orch.shop.example
 #
 # In the repository's settings, save the printed token as the secret ORCH_TOKEN, and the URL of your release of the client
-# (docs/reference/releases.md) as the variable ORCH_RELEASE. The token names the managers and their key, so no context has to be imported.
+# (docs/guide/install.md#publish-a-release) as the variable ORCH_RELEASE. The token names the managers and their key,
+# so no context has to be imported.
 #
 # A release in a private repository on GitHub needs a login. Save a token that may read that repository's contents as the secret
 # ORCH_RELEASE_TOKEN. ORCH_RELEASE stays https://github.com/OWNER/REPOSITORY/releases/download/TAG.

@@ -1,9 +1,9 @@
 # A workflow for GitHub Actions that deploys each pull request as a preview, such as https://shop-pr-17.shop.example, and removes it when
-# the pull request is closed. Copy it to .github/workflows. docs/reference/previews.md has its changes, and the DNS record that it needs.
+# the pull request is closed. Copy it to .github/workflows. docs/guide/previews.md has its changes, and the DNS record that it needs.
 #
 # Every repository has a pull request 17, so STACK begins with the repository's name, such as shop. If that name has anything but lower-case
 # letters, digits and "-", write another prefix there. Create a user that may deploy only this repository's previews, and open port 2378 of
-# the managers (docs/reference/users.md):
+# the managers (docs/guide/ci.md):
 #
 #     orch user create shop-previews --role deployer --stack 'shop-pr-*' --address orch.shop.example
 #

@@ -1,5 +1,5 @@
 # A service whose data is in a storage system. It writes a line each second, in place of a database.
-# It needs a CSI plugin on the managers and on the nodes that may run it (docs/reference/cluster-volumes.md).
+# It needs a CSI plugin on the managers and on the nodes that may run it (docs/guide/volumes.md).
 #   CSI_DRIVER=my-plugin orch stack deploy -c examples/stacks/cluster-volume.yml disk
 #   orch volume ls --cluster
 # A drain of the task's node. The volume is detached there before it is attached to the next node:

@@ -1,4 +1,4 @@
-# etcd as one service of three members, each with a hostname and a volume of its own. docs/reference/stateful-services.md explains the keys.
+# etcd as one service of three members, each with a hostname and a volume of its own. docs/guide/scale-out.md explains the keys.
 #   examples/images/members/make etcd
 #   orch stack deploy -c examples/stacks/etcd.yml kv
 #   orch exec kv_etcd.1 etcdctl endpoint status --cluster

@@ -1,4 +1,4 @@
-# Workers that run only while a queue has jobs, with one replica for every three waiting jobs. See docs/reference/autoscaling.md.
+# Workers that run only while a queue has jobs, with one replica for every three waiting jobs. See docs/guide/scale-out.md.
 #   orch stack deploy -c examples/stacks/queue.yml queue
 #   orch service ls                                         # 0/0 workers after 10 seconds without a job
 #   orch exec queue_redis redis-cli -r 50 lpush jobs 5      # 50 jobs of 5 seconds each

@@ -1,4 +1,4 @@
-# Two services behind one name, without a published port or a shared network. docs/reference/routes.md explains the keys.
+# Two services behind one name, without a published port or a shared network. docs/guide/https.md explains the keys.
 #   USERS="$(htpasswd -nbB admin choose-one)" orch stack deploy -c examples/stacks/routes.yml shop
 #   orch route ca >ca.pem
 #   curl --cacert ca.pem https://shop.localhost/      # on a node; in a lab after: orch lab exec host1 --

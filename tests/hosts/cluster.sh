@@ -24,7 +24,7 @@ prove_cluster() { # FIREWALL
     prove_return
     claim "node ls shows FirewallBlocks when the tunnels' port is closed" shows_closed_port "$1"
     claim "the condition ends when the port is open again" ends_condition "$1"
-    # An emulated daemon is away for half a minute. Past three heartbeats its node is down and gets no clients (docs/reference/upgrades.md).
+    # An emulated daemon is away for half a minute. Past three heartbeats its node is down and gets no clients (docs/guide/nodes.md).
     claim "the heartbeat period is set for emulated hosts" on 12 orch swarm update --dispatcher-heartbeat 20s
     claim "a later package upgrades both, the containers stay, and no request fails" \
         keeps containers no_request_fails 12 13 replaces_daemons package_install later

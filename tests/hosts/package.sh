@@ -10,7 +10,7 @@ part_package() {
     require "the package installs, and systemd runs the daemon" package_install 12 first || return 0
     claim "members of the group orch may use the socket" prints '^660 orch$' on 12 stat -L -c '%a %G' /run/orch/orch.sock
     claim "the manual page of a command is there" on 12 test -s /usr/share/man/man1/orch-service-create.1.gz
-    claim "the manual and the examples are there" on 12 ls /usr/share/doc/orch/{docs/reference/install.md,examples/stacks/hello.yml}
+    claim "the manual and the examples are there" on 12 ls /usr/share/doc/orch/{docs/guide/install.md,examples/stacks/hello.yml}
     claim "Docker's socket path leads to orch" prints OK on 12 curl -fsS --unix-socket /var/run/docker.sock http://orch/_ping
     require "a swarm starts" swarm_init && require "an image is imported" image_import || return 0
     require "a service runs" web_create || return 0

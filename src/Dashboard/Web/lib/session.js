@@ -6,7 +6,7 @@ import { stackOf } from './stacks.js';
 
 const interval = 5_000;
 
-/** Nothing is offered before the role is known. `permissions` are those of docs/reference/permissions.md. */
+/** Nothing is offered before the role is known. `permissions` are the names of the enum `Permission`. */
 export const session = { daemon: '', release: '', readOnly: false, hasLogin: false, user: '', role: null, stacks: [], permissions: [] };
 
 const has = permission => session.permissions.includes(permission);

@@ -3,7 +3,7 @@ using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Shared.Model.Users;
 
-/// <summary>The grants of deployers, each <c>KIND</c> or <c>KIND:VALUE</c>. docs/reference/users.md says what each allows.</summary>
+/// <summary>The grants of deployers, each <c>KIND</c> or <c>KIND:VALUE</c>. docs/guide/team.md says what each allows.</summary>
 /// <remarks>Apply judges entries of release 0.11.0 with these, so existing grants keep their meaning and their refusals' texts.</remarks>
 public static class UserGrants
 {

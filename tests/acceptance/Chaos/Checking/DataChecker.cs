@@ -1,6 +1,6 @@
 namespace Orchestrator.Tests.Acceptance.Chaos.Checking;
 
-/// <summary>The promises about volumes, from docs/reference/volumes.md.</summary>
+/// <summary>The promises about volumes, from docs/guarantees.md.</summary>
 internal static class DataChecker
 {
     internal static IEnumerable<Violation> Check(History history) =>
