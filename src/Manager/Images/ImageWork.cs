@@ -68,6 +68,10 @@ internal sealed class ImageWork
                 Search(name);
             if (old is null && image is { IsLocal: false })
                 graces[name] = now + RecordGrace;
+
+            // The next deploy of a released image waits for its copy, so no pause may outlast the record.
+            foreach (var node in image is null ? old!.Nodes : [])
+                delays.Remove((name, node));
         }
 
         foreach (var image in demand.Follow(before, state))

@@ -37,6 +37,22 @@ public sealed class ImageReplicaTests : ImageScene
         Assert.Empty(State.Images);
     }
 
+    [Theory]
+    [InlineData(null)]
+    [InlineData("no space left")]
+    public void An_image_that_is_deployed_again_after_its_removal_is_copied_at_once(string? firstFailure)
+    {
+        (Cluster, Fault) = (new(2), (_, _) => firstFailure);
+        Build(One);
+        Deploy(Idle, One);
+        Cluster.Do(new RemoveService(Cluster.Named("app").Id) { At = Cluster.Scene.Now });
+        Settle();
+
+        Fault = (_, _) => null;
+        Deploy(Idle, One);
+        Assert.Equal((2, 2), (Fetches.Count, ReadyCopies));
+    }
+
     [Fact]
     public void A_copy_of_an_old_version_that_has_given_way_is_made_again_only_when_the_version_returns()
     {
