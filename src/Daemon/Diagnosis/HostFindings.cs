@@ -62,7 +62,7 @@ public static class HostFindings
             Trial.Namespaces => ("namespaces", "cgroup ipc mnt net pid uts", missing,
                 "use a kernel with CONFIG_NAMESPACES and its parts, and see the sysctls user.max_*_namespaces"),
             Trial.UserNamespaces => ("user namespaces", "work", limited,
-                "--userns-remap will not work; it needs Linux 5.19, and see sysctl user.max_user_namespaces"),
+                "--userns-remap will not work; it needs Linux 6.5, and see sysctl user.max_user_namespaces"),
             Trial.SystemCalls => ("system calls", "pidfd, close_range, openat2 and the mount API work", missing,
                 "use a newer kernel, or run the daemon without a filter of system calls"),
             Trial.Overlay => ("overlayfs", $"works below {host.DataRoot}", missing,

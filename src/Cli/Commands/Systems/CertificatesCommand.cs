@@ -27,7 +27,7 @@ internal static partial class CertificatesCommand
         var clients = Flags.List("--client", "Name of a client that may use the daemon; may be repeated", "name");
         var days = new Option<int>("--days")
         {
-            Description = "How long certificates are valid (default 365)", HelpName = "days", DefaultValueFactory = _ => 365,
+            Description = "How long certificates are valid", HelpName = "days", DefaultValueFactory = _ => 365,
         };
         return new Command("certificates", "Create a CA, and certificates for a daemon and its clients, for the Engine API over TCP")
             .WithAction(
