@@ -42,6 +42,7 @@ internal static partial class StackKeyProbe
     private static readonly Dictionary<string, string> Values = new(StringComparer.Ordinal)
     {
         ["network_mode"] = "host", ["ipc"] = "host", ["pid"] = "host", ["uts"] = "host", ["cgroup"] = "host", ["cgroupns_mode"] = "host",
+        ["shm_size"] = "64m",
     };
 
     internal static IReadOnlyList<StackKey> All { get; } = [.. ListBelow("")];

@@ -11,9 +11,9 @@ public sealed partial class StackKeyTests
     /// <summary>Declares what the examples name. They are merged into it.</summary>
     private const string Base = """
         services:
-          web: {image: web, volumes: ["data:/mnt/data", "uploads:/mnt/uploads"]}
+          web: {image: web}
           db: {image: db, volumes: ["data:/data"], healthcheck: {test: [CMD, ok]}}
-          api: {image: api}
+          api: {image: api, volumes: ["uploads:/uploads"]}
           auth: {image: auth}
           redis: {image: redis}
         volumes: {data: {}, uploads: {}}
@@ -49,7 +49,7 @@ public sealed partial class StackKeyTests
     public void The_page_of_x_orch_has_the_keys_that_the_parser_accepts() => AssertSame(StackKeyProbe.All.Where(IsOwn),
     [
         .. from section in Sections
-           let inner = InnerKeys().Matches(section.Text).SelectMany(item => Names(item, "key"), (_, key) => $"{section.Key}.{key}")
+           let inner = InnerKeys().Matches(section.Text).SelectMany(item => Names(item, "key"), (_, name) => $"{section.Key}.{name}")
            from key in inner.Append(section.Key)
            from mapping in section.Mappings
            select (Plain($"{mapping}.{key}"), KeySupport.Accepted),
