@@ -23,6 +23,9 @@ internal static class StandInRules
     /// <summary>If more than one node, and more than one in this many, fall silent together, the leader's network is suspect.</summary>
     private const int NodesPerFailure = 10;
 
+    /// <summary>Nodes have fallen silent together if they did so within this many times the <see cref="Delay"/>.</summary>
+    private const int TogetherDelays = 2;
+
     /// <summary>The times at which the nodes of a state last fell silent. Every task of a silent node asks for them.</summary>
     private static readonly ConditionalWeakTable<ClusterState, DateTimeOffset[]> Silences = [];
 
@@ -69,7 +72,7 @@ internal static class StandInRules
     /// <summary>Nodes that are back count too. Otherwise the last one to return from a partition would seem to have failed alone.</summary>
     private static bool IsOneOfMany(ClusterState state, DateTimeOffset since)
     {
-        var (window, limit) = (NodeLoss.Timeout(state), Math.Max(1, state.Nodes.Count / NodesPerFailure));
+        var (window, limit) = (Delay(state) * TogetherDelays, Math.Max(1, state.Nodes.Count / NodesPerFailure));
         var times = Silences.GetValue(
             state, static known => [.. known.Nodes.Values.Select(node => node.Status.LastSilentSince).OfType<DateTimeOffset>().Order()]);
         var found = times.AsSpan().BinarySearch(since - window);

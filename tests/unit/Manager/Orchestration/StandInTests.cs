@@ -100,6 +100,21 @@ public sealed class StandInTests
     }
 
     [Fact]
+    public void A_node_that_falls_silent_after_another_has_returned_gets_stand_ins()
+    {
+        Run(Scene.Spec("web", 3));
+        FallSilent(Three);
+        Pass(2);
+        Register(Three, Release.Version);
+        Pass(15);
+
+        FallSilent(Two);
+        Pass(5);
+
+        Assert.Single(StandIns);
+    }
+
+    [Fact]
     public void A_node_that_was_lost_long_ago_does_not_count()
     {
         Run(Scene.Spec("web", 3));
