@@ -29,7 +29,9 @@ public sealed partial class KeyPlanTests
     private static readonly string[] Twins =
     [
         "x-orch.volumes", "services.NAME.gpus", "services.NAME.volumes[].x-orch", "services.NAME.blkio_config.device_write_bps",
-        "services.NAME.blkio_config.device_read_iops", "services.NAME.blkio_config.device_write_iops",
+        "services.NAME.blkio_config.device_read_iops", "services.NAME.blkio_config.device_write_iops", "services.NAME.configs[]",
+        "services.NAME.deploy.rollback_config", "services.NAME.pre_stop[]", "services.NAME.x-orch.readiness", "volumes.NAME.external.name",
+        "services.NAME.env_file.format", "services.NAME.env_file.path", "services.NAME.env_file.required",
     ];
 
     [Fact]
