@@ -92,7 +92,7 @@ internal sealed record TaskRow(ServiceTask Task, string Name, string Node, bool 
     private static string? Moved(ServiceTask task) => task switch
     {
         { PreemptedBy: { } name } => $"preempted by {name}",
-        { Replaces.IsStandIn: true } => "stand-in for a task whose node fell silent",
+        { Replaces.IsStandIn: true } => "started as a stand-in when a node fell silent",
         _ => task.Replaces?.Reason,
     };
 
