@@ -1,4 +1,5 @@
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.Problems;
@@ -58,9 +59,12 @@ internal sealed class ServiceProblems(VolumeDeadlines volumes)
         var slots = suspect?.FindFailures(state, service, now).FindAll(slot => progress.IsUpToDate(slot.Newest)) ?? [];
         var mayAwaitPeers = slots.Count > 0 && RestartRule.HasComposeLifecycle(service);
         var peersReadyAt = mayAwaitPeers ? ServiceDependencies.EstimateReadyTime(state, service) : null;
+        var findings = new ServiceFindings(progress.Count(), slots, suspect?.FindBlockedPorts(state, service, now))
+        {
+            PeersReadyAt = peersReadyAt, AwaitsFirstTask = AwaitsFirstTask(state, service),
+        };
         var verdict = VerdictPlan.Judge(
-            service, new(progress.Count(), slots, suspect?.FindBlockedPorts(state, service, now)) { PeersReadyAt = peersReadyAt },
-            scope ?? new() { IsRollback = !SuspectService.WasRolledBackByFailure(state, service) }, now);
+            service, findings, scope ?? new() { IsRollback = !SuspectService.WasRolledBackByFailure(state, service) }, now);
         var deadline = (verdict.State == VerdictState.Progressing ? Suspect(service.Id) : suspect)?.Deadline;
         return deadline?.Apply(verdict, new(state, service, now), scope?.Began ?? default, () => WaitsForOthers(state, service, now))
             ?? verdict;
@@ -73,6 +77,10 @@ internal sealed class ServiceProblems(VolumeDeadlines volumes)
             JudgeLastChange(state, service, now);
         return suspects.GetValueOrDefault(id)?.Deadline.DueAt;
     }
+
+    private static bool AwaitsFirstTask(ClusterState state, Service service) =>
+        service.Spec.Mode.IsGlobal && state.Tasks.IndexFor(service.Id).Slots.Count == 0
+        && state.Nodes.Values.Any(node => node.TakesTasks && NodeFit.Allows(node, service.Spec.TaskTemplate));
 
     private ServiceVerdict JudgeLastChange(ClusterState state, Service service, DateTimeOffset now) =>
         Judge(state, service with { ServiceStatus = new ServiceStatuses(state).For(service) }, scope: null, now);

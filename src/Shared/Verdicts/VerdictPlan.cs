@@ -12,6 +12,9 @@ public sealed record ServiceFindings(ServiceProgress Progress, IReadOnlyList<Slo
 {
     /// <summary>The crash of a task that began earlier is not counted, because the services that it needs were still starting.</summary>
     public DateTimeOffset? PeersReadyAt { get; init; }
+
+    /// <summary>A node may run the global service, but the leader has not yet created its tasks.</summary>
+    public bool AwaitsFirstTask { get; init; }
 }
 
 /// <summary>Decides whether a service's change has succeeded, may still succeed, or has failed by one of its problems.</summary>
@@ -84,7 +87,8 @@ public static class VerdictPlan
                 return Verdict(VerdictState.Failed, ServiceProblemPlan.Describe(service, [final]));
         }
 
-        if (hasNoTask && Lasted(service.UpdatedAt) >= PlacementGrace)
+        var lacksNode = hasNoTask && !findings.AwaitsFirstTask;
+        if (lacksNode && Lasted(service.UpdatedAt) >= PlacementGrace)
             return Verdict(VerdictState.Failed, ServiceProblemPlan.DescribeNoTask(service));
         if (!isJob && FindWrongPort(progress, slots, scope) is { } wrong)
         {

@@ -1,6 +1,8 @@
+using Orchestrator.Manager.Problems;
 using Orchestrator.Manager.Volumes.Problems;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Changes;
+using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Tests.Doubles;
 
@@ -21,6 +23,17 @@ public sealed class DeadlineTests
         lab.Finder.Report();
         lab.Pass(11);
         Assert.Equal("ServiceWithoutNode", Assert.Single(lab.Finder.Report().Problems).Code);
+    }
+
+    [Fact]
+    public void A_global_service_does_not_fail_while_a_slow_leader_has_not_created_its_tasks()
+    {
+        var scene = new Scene(nodes: 2);
+        var id = scene.Create(Scene.Spec("agent") with { Mode = new() { Global = new() } });
+        scene.Advance(15);
+        var service = scene.State.Services[id] with { ServiceStatus = new ServiceStatuses(scene.State).For(scene.State.Services[id]) };
+
+        Assert.Equal(VerdictState.Progressing, new ServiceProblems(new()).Judge(scene.State, service, scope: null, scene.Now).State);
     }
 
     [Fact]
