@@ -64,23 +64,25 @@ internal static class SoakRun
 
     private static async Task<Outcome> InjectFaultAsync(BenchLab lab, SoakFault fault)
     {
-        var before = await TasksAsync(lab);
+        var before = await TasksAsync(lab, ended: []);
         var node = await lab.NodeAsync(fault.Host);
         var began = TimeProvider.System.GetUtcNow();
         await fault.BeginAsync(lab);
         await Task.Delay(TimeSpan.FromSeconds(fault.Seconds), TimeProvider.System);
         await fault.EndAsync(lab);
         await lab.ReadyAsync();
-        var after = await TasksAsync(lab);
+        var ended = before.Where(task => fault.Kind == SoakFault.PowerCut && task.Value == node).Select(task => task.Key).ToList();
+        var after = await TasksAsync(lab, ended);
         var gone = before.Where(task => !after.ContainsKey(task.Key)).ToList();
-        var needed = gone.Count(task => fault.Kind == SoakFault.PowerCut && task.Value == node);
+        var needed = ended.Count;
         var outcome = new Outcome(fault, began, TimeProvider.System.GetUtcNow(), needed, gone.Count - needed);
         Console.WriteLine($"{began:HH:mm:ss} {fault.Host} {fault.Kind}: whole again after {(outcome.Until - began).TotalSeconds:F1} s, tasks replaced {needed}, without need {outcome.Needless}");
         return outcome;
     }
 
     /// <summary>Waits until all tasks run; the node of each.</summary>
-    private static async Task<Dictionary<string, string>> TasksAsync(BenchLab lab)
+    /// <param name="ended">Tasks that have ended. A node is ready again before it has reported that.</param>
+    private static async Task<Dictionary<string, string>> TasksAsync(BenchLab lab, List<string> ended)
     {
         for (var began = Stopwatch.GetTimestamp(); ;)
         {
@@ -90,7 +92,7 @@ internal static class SoakRun
                     .Where(
                         t => t!["DesiredState"]!.GetValue<string>() == "running" && t["Status"]!["State"]!.GetValue<string>() == "running")
                     .ToDictionary(t => t!["ID"]!.GetValue<string>(), t => t!["NodeID"]!.GetValue<string>());
-                if (running.Count == Services * Replicas)
+                if (running.Count == Services * Replicas && !ended.Exists(running.ContainsKey))
                     return running;
             }
             catch (InvalidOperationException)
