@@ -136,7 +136,8 @@ public sealed partial class ManagerHost : IAsyncDisposable
         var autoscale = new AutoscaleLoop(For<Dispatcher>(), () => dispatcher!.Sessions.Period);
         var dispatching = new DispatcherOptions(LeaderAddress, ids, () => options.Random.Fraction())
         {
-            ListReachableManagers = () => managers.View.ListReachable(), HasValidCertificate = options.HasValidCertificate,
+            ListReachableManagers = () => managers.View.ListReachable(), ListSilentManagers = () => managers.View.ListSilent(),
+            HasValidCertificate = options.HasValidCertificate,
         };
         dispatcher = new(cluster, dispatching, options.Time, For<Dispatcher>().Log);
         dispatcher.HeartbeatReceived += canaries.Add;

@@ -23,6 +23,9 @@ internal sealed record DispatcherOptions(Func<string?> Leader, IdSource Ids, Fun
     /// <summary>The managers that reply to this one in Raft, and itself.</summary>
     internal Func<IReadOnlyList<NodeId>> ListReachableManagers { get; init; } = static () => [];
 
+    /// <summary>The managers that do not reply to this one in Raft.</summary>
+    internal Func<IReadOnlyList<NodeId>> ListSilentManagers { get; init; } = static () => [];
+
     /// <inheritdoc cref="ManagerOptions.HasValidCertificate"/>
     internal Func<bool> HasValidCertificate { get; init; } = static () => true;
 }

@@ -32,7 +32,7 @@ internal sealed class HeartbeatMonitor(Cluster cluster, SessionTable sessions, D
             if (!options.HasValidCertificate())
                 await AwaitValidCertificateAsync(stop);
             var now = sessions.Now;
-            var late = sessions.TakeLate(now, options.ListReachableManagers());
+            var late = sessions.TakeLate(now, options.ListReachableManagers(), options.ListSilentManagers());
             foreach (var node in late)
                 log.NodeDown(node);
             foreach (var some in late.Chunk(MaxNodesPerEntry))

@@ -106,6 +106,17 @@ internal sealed class Heartbeats
         Set(node, renewed < last ? renewed : last);
     }
 
+    /// <summary>
+    /// Shortens the grace period if it only waits for managers that are silent in Raft, such as the former leader. A live manager would not
+    /// have to search: Raft tells it who leads.
+    /// </summary>
+    /// <param name="until">Three periods after the term began, like the times that <see cref="Begin"/> takes.</param>
+    internal void SilentInRaft(IReadOnlyList<NodeId> managers, TimeSpan until)
+    {
+        if (until < graceEnd && awaited.IsSubsetOf(managers))
+            graceEnd = until;
+    }
+
     /// <summary>The time by which replies in Raft have put off the node's deadline.</summary>
     internal TimeSpan OverdueFor(NodeId node, TimeSpan now) =>
         overdue.TryGetValue(node, out var missed) ? now - missed - extension : TimeSpan.Zero;

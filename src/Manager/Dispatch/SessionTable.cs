@@ -207,10 +207,12 @@ internal sealed class SessionTable(Cluster cluster, Func<string?> leader, IdSour
 
     /// <summary>Ends the sessions of the nodes that have been silent for too long, and returns these nodes.</summary>
     /// <param name="inRaft">The managers that reply in Raft.</param>
-    internal IReadOnlyList<NodeId> TakeLate(TimeSpan now, IReadOnlyList<NodeId> inRaft)
+    /// <param name="silentInRaft">The other managers.</param>
+    internal IReadOnlyList<NodeId> TakeLate(TimeSpan now, IReadOnlyList<NodeId> inRaft, IReadOnlyList<NodeId> silentInRaft)
     {
         lock (guard)
         {
+            heartbeats.SilentInRaft(silentInRaft, termBegan + (Period * Heartbeats.MaxMissed));
             foreach (var manager in inRaft)
                 heartbeats.HeardInRaft(manager, now, Period, NodeLoss.Timeout(cluster.Current));
             var late = heartbeats.TakeLate(now);

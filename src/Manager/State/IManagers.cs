@@ -65,6 +65,9 @@ public sealed record ManagersView(NodeId Self, NodeId? Leader, ImmutableArray<Ma
     /// <summary>The leader, and the members from which it gets replies.</summary>
     internal List<NodeId> ListReachable() => [.. Members.Where(member => member.Reachable).Select(member => member.Node).OfType<NodeId>()];
 
+    /// <summary>The members from which the leader gets no replies.</summary>
+    internal List<NodeId> ListSilent() => [.. Members.Where(member => !member.Reachable).Select(member => member.Node).OfType<NodeId>()];
+
     internal Reachability ReachabilityOf(NodeId node) => Find(node) switch
     {
         // Gossip reports "unreachable" as soon as any manager misses this one. While there is a leader, the leader's view counts.

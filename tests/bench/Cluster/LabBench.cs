@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json.Nodes;
+using Orchestrator.Tests.Bench.Services;
 
 namespace Orchestrator.Tests.Bench.Cluster;
 
@@ -13,18 +14,24 @@ internal static class LabBench
 {
     private const string Service = "spread";
 
+    /// <summary>Losses that follow each other faster count as one outage, which starts no stand-ins.</summary>
+    private static readonly TimeSpan SteadyTime = TimeSpan.FromSeconds(10);
+
     internal static async Task<int> RunAsync(string[] arguments)
     {
         var rounds = arguments.Length > 0 ? int.Parse(arguments[0], CultureInfo.InvariantCulture) : 10;
         await using var lab = await BenchLab.UpAsync(hosts: 5, managers: 3);
-        List<double> leader = [], start = [];
+        List<double> leader = [], start = [], replaced = [];
         for (var round = 0; round < rounds; round++)
             leader.Add(await CutLeaderAsync(lab, round));
         for (var round = 0; round < rounds; round++)
             start.Add(await StartAsync(lab));
+        for (var round = 0; round < rounds; round++)
+            replaced.Add(await LoseLeaderAsync(lab));
 
         Print("leader cut off: next write through a survivor", leader, 18.4);
         Print("30 replicas over 5 hosts: create to running", start, 3.5);
+        Console.WriteLine($"leader cut off: its replicas run again (n={rounds})\n  orch           {BenchReport.Row(replaced, "s")}");
         return 0;
     }
 
@@ -55,11 +62,30 @@ internal static class LabBench
         return took;
     }
 
+    /// <summary>Seconds from cutting the leader off until ten replicas run on the other nodes.</summary>
+    private static async Task<double> LoseLeaderAsync(BenchLab lab)
+    {
+        const int Replicas = 10;
+        await Task.Delay(SteadyTime, TimeProvider.System);
+        await CreateAsync(lab, Replicas);
+        await RunningAsync(lab.Driver("host1"), Replicas);
+        var leader = await lab.LeaderAsync();
+        var (node, survivor) = (await lab.NodeAsync(leader), lab.Driver(lab.Managers.First(m => m != leader)));
+        var began = Stopwatch.GetTimestamp();
+        await lab.RunAsync("cut", leader);
+        await RunningAsync(survivor, Replicas, except: node);
+        var took = Stopwatch.GetElapsedTime(began).TotalSeconds;
+        await lab.RunAsync("heal");
+        await lab.ReadyAsync();
+        await RemoveAsync(lab);
+        return took;
+    }
+
     private static async Task<double> StartAsync(BenchLab lab)
     {
         var began = Stopwatch.GetTimestamp();
         await CreateAsync(lab, 30);
-        await RunningAsync(lab, 30);
+        await RunningAsync(lab.Driver("host1"), 30);
         var took = Stopwatch.GetElapsedTime(began).TotalSeconds;
         await RemoveAsync(lab);
         return took;
@@ -78,10 +104,10 @@ internal static class LabBench
         ["Mode"] = new JsonObject { ["Replicated"] = new JsonObject { ["Replicas"] = replicas } },
     });
 
-    private static async Task RunningAsync(BenchLab lab, int replicas)
+    private static async Task RunningAsync(EngineDriver manager, int replicas, string? except = null)
     {
-        while ((await lab.Driver("host1").GetAsync("tasks")).AsArray().Count(t => t!["DesiredState"]!.GetValue<string>() == "running"
-            && t["Status"]!["State"]!.GetValue<string>() == "running") < replicas)
+        while ((await manager.GetAsync("tasks")).AsArray().Count(t => t!["DesiredState"]!.GetValue<string>() == "running"
+            && t["Status"]!["State"]!.GetValue<string>() == "running" && (string?)t["NodeID"] != except) < replicas)
             await Task.Delay(TimeSpan.FromMilliseconds(5), TimeProvider.System);
     }
 

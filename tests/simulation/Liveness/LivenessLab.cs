@@ -234,6 +234,7 @@ internal sealed class LivenessLab
         var options = new DispatcherOptions(() => AddressOf(replica), ids, Jitter)
         {
             ListReachableManagers = () => InRaft, HasValidCertificate = () => HasValidCertificate,
+            ListSilentManagers = () => [.. Enumerable.Range(1, Managers.Count).Where(m => Managers[m - 1].Seat.IsCut).Select(Id)],
         };
         var dispatcher = new Dispatcher(cluster, options, world.Time, NullLogger.Instance);
         var leader = new LeaderContext(cluster, world.Time, NullLogger.Instance);

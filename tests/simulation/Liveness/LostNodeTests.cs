@@ -68,6 +68,21 @@ public sealed class LostNodeTests
 
     [Theory]
     [MemberData(nameof(Seeds))]
+    public void Tasks_of_a_leader_that_is_cut_off_run_elsewhere_within_five_seconds_of_the_election(ulong seed)
+    {
+        var lab = Running(seed);
+        lab.RunFor(Soon + TimeSpan.FromMilliseconds(seed * 97));
+        lab.CutManager(1, next: 2);
+        lab.Until(
+            s => s.Tasks.Scan().Count(
+                t => t is { Slot: > 0, DesiredState: TaskState.Running, Status.State: TaskState.Running }
+                    && t.NodeId != LivenessLab.Id(1)) == 10,
+            TimeSpan.FromSeconds(5), "ten replicas run on the other nodes");
+        Assert.Equal([LivenessLab.Id(1)], lab.EverDown);
+    }
+
+    [Theory]
+    [MemberData(nameof(Seeds))]
     public void A_node_that_is_back_routes_no_traffic_to_its_replaced_tasks_and_stops_them(ulong seed)
     {
         var lab = Running(seed);

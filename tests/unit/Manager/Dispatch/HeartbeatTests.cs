@@ -92,6 +92,25 @@ public sealed class HeartbeatTests
     }
 
     [Fact]
+    public void A_new_leader_waits_only_three_periods_for_a_manager_that_is_silent_in_raft()
+    {
+        heartbeats.Begin([new("former"), new("worker")], Second * 6);
+        heartbeats.Heard(new("worker"), Second * 2, Second);
+        heartbeats.SilentInRaft([new("former")], Second * 3);
+        Assert.Empty(heartbeats.TakeLate(Second * 2.9));
+        Assert.Equal([new NodeId("former")], heartbeats.TakeLate(Second * 3));
+    }
+
+    [Fact]
+    public void A_silent_manager_is_not_late_before_the_workers_that_may_be_cut_off_with_it()
+    {
+        heartbeats.Begin([new("former"), new("worker")], Second * 6);
+        heartbeats.SilentInRaft([new("former")], Second * 3);
+        Assert.Empty(heartbeats.TakeLate(Second * 5.9));
+        Assert.Equal([new NodeId("former"), new NodeId("worker")], heartbeats.TakeLate(Second * 6));
+    }
+
+    [Fact]
     public void Only_a_large_cluster_spreads_its_search_for_a_leader_and_has_time_for_it()
     {
         Assert.Equal((TimeSpan.Zero, Second * 6), (Heartbeats.Spread(100), Heartbeats.Grace(Second, 100)));

@@ -56,9 +56,9 @@ public sealed class SessionTableTests : IDisposable
         using var session = Open();
         clock.Advance(sessions.Period * 4);
         sessions.Extend(sessions.Period * 2);
-        Assert.Empty(sessions.TakeLate(sessions.Now, inRaft: []));
+        Assert.Empty(sessions.TakeLate(sessions.Now, inRaft: [], silentInRaft: []));
         clock.Advance(sessions.Period);
-        Assert.Equal([Node.Id], sessions.TakeLate(sessions.Now, inRaft: []));
+        Assert.Equal([Node.Id], sessions.TakeLate(sessions.Now, inRaft: [], silentInRaft: []));
         Assert.True(session.Ended.IsCancellationRequested);
     }
 
