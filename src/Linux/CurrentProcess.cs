@@ -101,6 +101,16 @@ public static unsafe partial class CurrentProcess
     /// <summary>Returns the C heap's free pages to the kernel, from all arenas, including pages below memory in use.</summary>
     public static void TrimHeap() => _ = malloc_trim(0);
 
+    /// <summary>
+    /// Lets all threads that start from now on share two arenas of the C heap. By default glibc makes eight for each CPU, and each keeps
+    /// the pages that its longest-lived blocks happen to lie in, so a process whose threads come and go grows for hours.
+    /// </summary>
+    public static void ShareHeapArenas()
+    {
+        const int ArenaMax = -8;
+        _ = mallopt(ArenaMax, 2);
+    }
+
     [LibraryImport("libc")]
     private static partial void _exit(int code);
 
@@ -109,6 +119,9 @@ public static unsafe partial class CurrentProcess
 
     [LibraryImport("libc")]
     private static partial int malloc_trim(nuint pad);
+
+    [LibraryImport("libc")]
+    private static partial int mallopt(int parameter, int value);
 
     [LibraryImport("libc", SetLastError = true)]
     private static partial int setsid();

@@ -23,11 +23,14 @@ internal static class Program
             return ProxyHost.RunAsync(proxy).GetAwaiter().GetResult();
         if (args is [ShareRelay.Command, .. var relay])
             return ShareRelay.RunAsync(relay).GetAwaiter().GetResult();
+        var isDaemon = args.Contains("daemon");
+        if (isDaemon)
+            CurrentProcess.ShareHeapArenas();
         var code = args is ["runtime", .. var runtime]
             ? RuntimeHost.Run(runtime, Release.Version)
             : CommandLine.RunAsync(args, HostCommands.CreateShell(), CancellationToken.None).GetAwaiter().GetResult();
         // A command has written its output and ended its work, so the process can exit at once. The daemon exits through the framework.
-        if (!args.Contains("daemon"))
+        if (!isDaemon)
             CurrentProcess.Exit(code);
         return code;
     }
