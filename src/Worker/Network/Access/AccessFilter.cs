@@ -34,13 +34,14 @@ internal sealed class AccessFilter(LinkNames names, NetlinkSocket netfilter, Net
     internal AccessInputs Describe(HostState state) => new(names, Policy, state.Sandboxes.Values, state.Services.Ports)
     {
         ClusterNetworks = state.Networks.Values.Where(one => one.Network.IsOfCluster).Select(one => one.Network.Id).ToHashSet(),
+        InternalNetworks = state.Networks.Values.Select(one => one.Network).Where(IsInternal).Select(network => network.Id).ToHashSet(),
         DefaultAddress = options.HostAddress, MetadataAddresses = options.MetadataAddresses,
     };
 
     /// <summary>Follows the policy and the containers. <see cref="Reconcile"/> and <see cref="Require"/> report a failure.</summary>
     internal void Follow(HostState state)
     {
-        var isUnused = Policy.Table.Services.Count == 0 && !state.Sandboxes.Values.Any(file => IsConfined(file.Request));
+        var isUnused = Policy.Table.Services.Count == 0 && !state.Sandboxes.Values.Any(file => IsConfined(state, file));
         if (isUnused && All.All(table => table.Content is { IsEmpty: true }))
             return;
         var host = Describe(state);
@@ -57,9 +58,9 @@ internal sealed class AccessFilter(LinkNames names, NetlinkSocket netfilter, Net
 
     /// <summary>A container that a rule concerns must not start without it.</summary>
     /// <exception cref="NetworkException">The kernel has refused the rules.</exception>
-    internal void Require(SandboxFile file)
+    internal void Require(HostState state, SandboxFile file)
     {
-        if (IsConfined(file.Request) || Policy.Table.Services.Any(service => service.Id.Value == file.Request.Service))
+        if (IsConfined(state, file) || Policy.Table.Services.Any(service => service.Id.Value == file.Request.Service))
             ThrowIfFailed();
     }
 
@@ -90,7 +91,11 @@ internal sealed class AccessFilter(LinkNames names, NetlinkSocket netfilter, Net
         ThrowIfFailed();
     }
 
-    private bool IsConfined(SandboxRequest container) => container.IsPreview || Policy.ClosesMetadata(container);
+    private static bool IsInternal(HostNetwork? network) => network is { Internal: true, IsOfCluster: true };
+
+    private bool IsConfined(HostState state, SandboxFile container) => container.Request.IsPreview
+        || Policy.ClosesMetadata(container.Request)
+        || container.Sandbox.Endpoints.Any(endpoint => IsInternal(state.Networks.GetValueOrDefault(endpoint.NetworkId)?.Network));
 
     private void ThrowIfFailed()
     {

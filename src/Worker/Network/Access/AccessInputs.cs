@@ -20,6 +20,9 @@ internal sealed record AccessInputs(
     /// <summary>The networks of the cluster. On any other, a preview may meet the containers of other stacks.</summary>
     internal required IReadOnlySet<string> ClusterNetworks { get; init; }
 
+    /// <summary>The cluster's internal networks. Those of this host alone reach their gateway, as in Docker.</summary>
+    internal required IReadOnlySet<string> InternalNetworks { get; init; }
+
     /// <summary>The address on which the host publishes the ports that name none; null: all of its addresses.</summary>
     internal IPAddress? DefaultAddress { get; init; }
 
@@ -32,6 +35,10 @@ internal sealed record AccessInputs(
            where endpoint is { HostLink: null, IsMacvlan: false }
            select new ContainerLink(Names.Veth(file.Request.Id, endpoint.Index), file, endpoint),
     ];
+
+    /// <summary>Such a container has no route to a node, but its networks' gateways are addresses of this host.</summary>
+    internal bool HasOnlyInternalNetworks(SandboxFile container) =>
+        container.Sandbox.Endpoints is [_, ..] endpoints && endpoints.All(endpoint => InternalNetworks.Contains(endpoint.NetworkId));
 
     /// <summary>The containers that share a network of this host alone with a preview, such as <c>bridge</c> during its build.</summary>
     internal IEnumerable<IPAddress> ListNeighboursOfPreviews()

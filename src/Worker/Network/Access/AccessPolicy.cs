@@ -17,6 +17,8 @@ internal sealed record AccessRule(string Service, string Name, string Chain)
 
     internal static AccessRule Preview { get; } = new("", "preview", "refuse-preview");
 
+    internal static AccessRule Internal { get; } = new("", "internal", "refuse-internal");
+
     internal static AccessRule Metadata { get; } = new("", "metadata", "refuse-metadata");
 
     internal static AccessRule From(ServiceAccess service) => new(service.Name, "allow", $"to-{service.Name}-{service.Id}");

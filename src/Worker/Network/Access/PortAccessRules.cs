@@ -10,7 +10,8 @@ namespace Orchestrator.Worker.Network.Access;
 /// Plans one family's table that judges connections to the addresses of nodes. It runs before their destination is rewritten, so it also
 /// covers the ports that the shim relays. A container is judged on its own host, because other hosts see only that host's address.
 /// <code>
-/// prerouting  a preview's packets -> preview; protocol . port -> chain of the port, which runs its rules
+/// prerouting  jumps to the next two by the source; protocol . port -> chain of the port, which runs its rules
+/// internal    refuses this host's addresses to a container that has only internal networks
 /// preview     refuses every address of a node, except for routes and the ports of services that allow the preview
 /// admit-RULE  returns for the rule's clients and for other destinations
 /// </code>
@@ -20,7 +21,7 @@ internal sealed class PortAccessRules
 {
     /// <summary>After conntrack and before NAT.</summary>
     private const int Priority = -140;
-    private const string Preview = "preview";
+    private const string Preview = "preview", Internal = "internal";
 
     private readonly PlannedTable table = new();
     private readonly AccessInputs host;
@@ -42,8 +43,13 @@ internal sealed class PortAccessRules
         var all = host.ListPorts().FindAll(port => port.Rule.HostIp is not { } only || only.AddressFamily == family);
         var closed = all.FindAll(port => port.Rule.Config.Allow.Count > 0);
         var confined = host.Links.Where(link => link.Container.Request.IsPreview).SelectMany(link => InFamily(link.OwnAddresses)).ToList();
-        if (closed.Count + confined.Count == 0)
+        var isolated = host.Links.Where(link => host.HasOnlyInternalNetworks(link.Container))
+            .SelectMany(link => InFamily(link.OwnAddresses)).ToList();
+        if (closed.Count + confined.Count + isolated.Count == 0)
             return table;
+        var isolatedSet = Fill(new("isolated", family, SourceAddress), isolated);
+        if (isolated.Count > 0)
+            CloseHostToInternalNetworks();
         Fill(nodes, host.Policy.NodeAddresses);
         Fill(previews, confined);
         ConfinePreviews(confined, all.Select(port => port.Rule));
@@ -60,13 +66,26 @@ internal sealed class PortAccessRules
             });
         }
 
-        table.Declare("prerouting", $"{confined.Count > 0}", chain =>
+        table.Declare("prerouting", $"{confined.Count > 0} {isolated.Count > 0}", chain =>
         {
+            if (isolated.Count > 0)
+                chain.Jump(Internal, rule => rule.In(isolatedSet));
             if (confined.Count > 0)
                 chain.Jump(Preview, rule => rule.In(previews));
             chain.Add(rule => rule.In(ports));
         }, (NftHook.PreRouting, Priority));
         return table;
+    }
+
+    private void CloseHostToInternalNetworks()
+    {
+        table.Declare(AccessRule.Internal, Reset);
+        table.Declare(Internal, "", chain =>
+        {
+            chain.Add(NftVerdict.Return, rule => rule.IsReply());
+            chain.Add(NftVerdict.Return, rule => rule.Protocol(family.Icmp()));
+            chain.Jump(AccessRule.Internal.Chain, IsFromContainerToHost);
+        });
     }
 
     private void ConfinePreviews(List<IPAddress> confined, IEnumerable<PortRule> published)

@@ -93,7 +93,7 @@ internal sealed class HostSandboxes(
         pending.Remove(file.Request.Id);
         state.Sandboxes.Add(file.Request.Id, file);
         kernel.FollowContainers(state);
-        kernel.Access.Require(file);
+        kernel.Access.Require(state, file);
         if (!file.Sandbox.Ports.IsEmpty)
             ports.Apply();
         ports.ApplyLinks();

@@ -85,6 +85,43 @@ public sealed class NodeAccessTests
         await world.AssertClosedAsync("preview", Address("other")); // the network is this host's own, like that of a build
     }
 
+    [Theory]
+    [InlineData("10.8.0.1", "0.0.0.0")]
+    [InlineData("fd08::1", "::")]
+    public async Task Only_a_container_with_another_network_reaches_its_node_from_an_internal_network(string gateway, string any)
+    {
+        await using var world = await CreateAsync(bridgeCallsNetfilter: 1);
+        var back = new EndpointRequest { NetworkId = new('b', IdText.ClusterLength) };
+        await world.Host.Networks.EnsureNetworkAsync(
+            new()
+            {
+                Id = back.NetworkId, Name = "back", Internal = true,
+                Subnets =
+                [
+                    new(IPNetwork.Parse("10.8.0.0/24"), IPAddress.Parse("10.8.0.1")),
+                    new(IPNetwork.Parse("fd08::/64"), IPAddress.Parse("fd08::1")),
+                ],
+            }, default);
+        await world.ServeAsync(world.Host.HostNs, 80, PortProtocol.Tcp, any);
+        await world.ServeAsync(world.Host.HostNs, 81, PortProtocol.Udp, any);
+
+        var inner = await world.StartAsync("inner", request => request with { Endpoints = [back] });
+        var both = await world.StartAsync("both", request => request with { Endpoints = [back, .. request.Endpoints] });
+
+        foreach (var port in (int[])[80, 81])
+        {
+            await world.AssertClosedAsync("inner", gateway, port);
+            await world.AssertOpenAsync("both", gateway, port);
+            await world.AssertOpenAsync("inner", AddressOf(both), port);
+            await world.AssertOpenAsync("both", AddressOf(inner), port);
+        }
+
+        Assert.StartsWith("server", await NamespaceClient.FetchAsync(world.Host.HostNs, AddressOf(inner), 80), StringComparison.Ordinal);
+        Assert.NotEqual(0, await world.RefusedAsync("internal"));
+
+        string AddressOf(Sandbox container) => $"{container.Endpoints[0].AddressOf(IPAddress.Parse(gateway).AddressFamily)}";
+    }
+
     [Fact]
     public async Task The_metadata_service_is_closed_to_a_build_and_to_the_running_tasks_of_a_stack_except_as_a_resolver()
     {
