@@ -35,6 +35,19 @@ public sealed class LeaveTests
     }
 
     [Fact]
+    public async Task A_manager_can_leave_as_soon_as_it_is_demoted()
+    {
+        await using var world = await ClusterWorld.StartAsync(managers: 2, workers: 0);
+        await world.EventuallyAsync("ready/leader ready/reachable");
+        var node = await world.NodeAsync(1);
+
+        (await world[1].OrchAsync("node", "demote", node)).Succeeded();
+        (await world[1].OrchAsync("swarm", "leave")).Succeeded();
+
+        await RowAsync(world, 0, node, "Down", "");
+    }
+
+    [Fact]
     public async Task A_refused_join_gives_its_reason()
     {
         await using var world = await ClusterWorld.StartAsync(hosts: 2);
