@@ -149,6 +149,10 @@ public sealed class RoleTests
         await users.Docker.RefusedAsync("exec bank_web.1 true", "may only view stack bank");
         await users.Deployer.RefusedAsync("cp bank_web.1:/run/secrets/key copy", "may only view stack bank");
         await users.Deployer.RefusedAsync("stack deploy -c stack.yml bank", "may only view stack bank");
+        await users.Admin.RunAsync("stack env set bank REPLICAS=1");
+        await users.Deployer.WithInput("services: {web: {image: busybox, deploy: {replicas: '${REPLICAS}'}}}")
+            .RefusedAsync("stack deploy -c - bank", "may only view stack bank");
+        await users.Admin.RunAsync("stack env rm bank REPLICAS");
 
         // The deployer's own stack has the same password.
         var token = await users.Admin.RunAsync("user create dev --role deployer --stack other --grant view:bank");

@@ -43,6 +43,8 @@ internal static class StackFiles
         var untracked = new UntrackedEnvFiles(call.Shell, files.EnvFiles);
         inputs = lifetime is null ? inputs : untracked.Withhold(inputs);
         var result = ComposeReader.Read(inputs);
+        if (result.File is null && variables.HasUsedHidden)
+            throw new CommandException($"you may only view stack {final}, so the values of its variables are hidden from you");
         await call.WarnAsync(untracked.Describe(final));
         var known = repeatsWarnings || result.File is null ? null : variables.Stored.Inputs;
         var file = await ReportAsync(call.Shell, result with { Warnings = [.. result.Warnings.Where(IsNew)] });

@@ -29,6 +29,9 @@ internal sealed class StoredVariables(EngineClient client, string stack, Cancell
     /// <summary>The stored variables that the files have read.</summary>
     internal IEnumerable<string> Used => Values.Keys.Where(asked.Contains);
 
+    /// <summary>The files have read a placeholder, because the user may only view the stack.</summary>
+    internal bool HasUsedHidden => asked.Any(name => Values.GetValueOrDefault(name) == Confidential.Hidden);
+
     private Dictionary<string, string> Values => field ??= EnvironmentList.ByName(Stored.Env);
 
     /// <summary>The mask for the lines of a task that a deploy shows. They end up in the logs of CI.</summary>
