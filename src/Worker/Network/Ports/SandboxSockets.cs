@@ -64,20 +64,31 @@ internal sealed class SandboxSockets : IDisposable
     private static T? Read<T>(string netnsPath, Func<NetlinkSocket, T> read)
     {
         using var home = Namespaces.OpenCurrent();
+        if (!TryEnter(netnsPath))
+            return default;
         try
         {
-            using var ns = Namespaces.Open(netnsPath);
-            Namespaces.EnterNetwork(ns);
             using var diagnostics = NetlinkSocket.Open(NetlinkFamily.SocketDiagnostics);
             return read(diagnostics);
-        }
-        catch (LinuxException) when (!File.Exists(netnsPath))
-        {
-            return default;
         }
         finally
         {
             Namespaces.EnterNetwork(home);
+        }
+    }
+
+    /// <summary>False if the namespace is gone. Its file is unmounted before it is deleted, and is no namespace in between.</summary>
+    private static bool TryEnter(string netnsPath)
+    {
+        try
+        {
+            using var ns = Namespaces.Open(netnsPath);
+            Namespaces.EnterNetwork(ns);
+            return true;
+        }
+        catch (LinuxException error) when (error.Errno is Errno.ENOENT or Errno.EINVAL)
+        {
+            return false;
         }
     }
 }
