@@ -27,14 +27,14 @@ internal sealed class AccessVerdictPlan(AccessInputs host, IReadOnlyList<(Access
         var isItself = destination.Equals(source);
         if (isNeighbourOfPreview && !isItself)
             return Refuse(AccessRule.Preview, "a preview reaches no other container on this network", "use a network of the stack");
-        var isNode = isLocal || host.Policy.NodeAddresses.Contains(destination);
-        var hasPort = flow.Protocol != ProbeFlow.Icmp;
-        if (isLocal && hasPort && host.HasOnlyInternalNetworks(sender))
+        if (isLocal && host.HasOnlyInternalNetworks(sender))
         {
             return Refuse(AccessRule.Internal, $"{destination} is the node, which a container with only internal networks does not reach",
                 "connect the container to a network that is not internal, too");
         }
 
+        var isNode = isLocal || host.Policy.NodeAddresses.Contains(destination);
+        var hasPort = flow.Protocol != ProbeFlow.Icmp;
         return isNode && hasPort ? ToNode(sender, source, flow, isLocal) : null;
     }
 

@@ -40,6 +40,10 @@ internal sealed class BridgeAccessRules
 
     internal static PlannedTable Plan(AccessInputs host) => new BridgeAccessRules().Build(host);
 
+    /// <summary>Errors and neighbour discovery, which the connections in the other direction need.</summary>
+    internal static void IsIcmpWithoutPing(NftExpressions rule, AddressFamily family) =>
+        rule.IcmpType(family, NftExpressions.NotEqual, family == AddressFamily.InterNetworkV6 ? (byte)128 : (byte)8);
+
     private static Sets Of(IPAddress address) => address.AddressFamily == AddressFamily.InterNetworkV6 ? Ipv6 : Ipv4;
 
     private PlannedTable Build(AccessInputs host)
@@ -232,11 +236,10 @@ internal sealed class BridgeAccessRules
     {
         foreach (var sets in Families)
         {
-            var echoRequest = sets == Ipv4 ? (byte)8 : (byte)128;
             chain.Add(NftVerdict.Accept, sets.Match(
                 rule => rule.Protocol(NftExpressions.Udp), rule => rule.In(sets.Flows), rule => rule.Remember(sets.Flows)));
             chain.Add(NftVerdict.Accept, sets.Match(rule => rule.IsLaterFragment(sets.Family)));
-            chain.Add(NftVerdict.Accept, sets.Match(rule => rule.IcmpType(sets.Family, NftExpressions.NotEqual, echoRequest)));
+            chain.Add(NftVerdict.Accept, sets.Match(rule => IsIcmpWithoutPing(rule, sets.Family)));
         }
     }
 

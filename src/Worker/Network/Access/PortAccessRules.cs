@@ -83,7 +83,7 @@ internal sealed class PortAccessRules
         table.Declare(Internal, "", chain =>
         {
             chain.Add(NftVerdict.Return, rule => rule.IsReply());
-            chain.Add(NftVerdict.Return, rule => rule.Protocol(family.Icmp()));
+            chain.Add(NftVerdict.Return, rule => BridgeAccessRules.IsIcmpWithoutPing(rule, family));
             chain.Jump(AccessRule.Internal.Chain, IsFromContainerToHost);
         });
     }

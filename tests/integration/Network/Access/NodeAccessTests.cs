@@ -119,6 +119,8 @@ public sealed class NodeAccessTests
 
         Assert.StartsWith("server", await NamespaceClient.FetchAsync(world.Host.HostNs, AddressOf(inner), 80), StringComparison.Ordinal);
         Assert.NotEqual(0, await world.RefusedAsync("internal"));
+        NetworkWorld.In(world["both"], "busybox", "ping", "-c1", gateway);
+        Assert.ThrowsAny<Exception>(() => NetworkWorld.In(world["inner"], "busybox", "ping", "-c1", "-W1", gateway));
 
         string AddressOf(Sandbox container) => $"{container.Endpoints[0].AddressOf(IPAddress.Parse(gateway).AddressFamily)}";
     }
