@@ -31,9 +31,6 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
     /// </summary>
     private static readonly TimeSpan JoinTimeout = TimeSpan.FromSeconds(20);
 
-    /// <summary>A demoted node takes its new role within this time, unless it has lost the leader.</summary>
-    private static readonly TimeSpan DemotionTimeout = TimeSpan.FromSeconds(20);
-
     private readonly ILogger log = parts.Log;
     private readonly NodeFiles files = new(parts.Options.DataRoot, parts.Options.Journal, parts.Log);
     private readonly AsyncLock changeLock = new();
@@ -261,8 +258,6 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
     /// </remarks>
     public async Task LeaveAsync(bool force, CancellationToken stop)
     {
-        if (!force)
-            await AwaitDemotionAsync(stop);
         using var heldLock = await changeLock.AcquireAsync(stop);
         if (membership.Damage is { } damage)
         {
@@ -279,6 +274,8 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
         }
 
         var member = membership.Node ?? throw new ApiException(503, "This node is not part of a swarm.");
+        if (!force)
+            await LeaveHandover.AwaitDemotionAsync(member, parts.Time, stop);
         var identity = member.Identity.Current;
         if (!force && member.Manager.Outage is not null)
             throw new ApiException(503, $"{NoManagerReason} Use the \"--force\" option to leave the swarm anyway.");
@@ -297,17 +294,6 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
         await parts.Worker.Images.ForgetRegistryAsync();
         files.Forget();
         log.Left(identity.NodeId.Value);
-    }
-
-    /// <summary><c>node demote</c> returns when the wish is stored, so the next command of a script can find a manager still.</summary>
-    private async Task AwaitDemotionAsync(CancellationToken stop)
-    {
-        var began = parts.Time.GetTimestamp();
-        while (IsBeingDemoted() && parts.Time.GetElapsedTime(began) < DemotionTimeout)
-            await Task.Delay(TimeSpan.FromMilliseconds(100), parts.Time, stop);
-
-        bool IsBeingDemoted() => membership.Node is { Identity.Current: { Worker: false } identity, Manager.Host: { } manager }
-            && manager.Cluster.Current.Nodes.GetValueOrDefault(identity.NodeId)?.Spec.Role == NodeRole.Worker;
     }
 
     /// <summary>The first step of the daemon's stop, while everything still answers: hands leadership to another manager.</summary>
